@@ -4,6 +4,7 @@ import static dev.pando.storage.host.HostConflict.Cause.MOVED;
 import static dev.pando.storage.host.HostConflict.Cause.RECOVERED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.Origin;
@@ -322,11 +323,15 @@ final class CopyDetector {
                 .or(() -> guard.alarm().map(HostConflict::otherHost))
                 .orElse(movedFrom);
         return findTwin(other).thenCompose(twin -> {
+            boolean wasFenced = guard.isFencedAs(HostFence.Kind.COPY);
+            if (wasFenced && twin.filter(host -> host.isRebuildOf(fleet())).isPresent()) {
+                throw new NotDoneException("Host " + resources.address() + " is on the old side, because host " + other
+                        + " has rebuilt its fleet. Nothing has changed.");
+            }
             List<ClusterId> givenUp = self.get().isInService() ? List.of() : List.of(fleet());
             guard.giveUp(
                     givenUp,
                     twin.map(HostInfo::provenance).orElse(Provenance.NONE).givenUpAtMs());
-            boolean wasFenced = guard.isFencedAs(HostFence.Kind.COPY);
             if (wasFenced) {
                 guard.eraseFence();
             }

@@ -271,11 +271,22 @@ final class OldAndNewSideTest {
     }
 
     @Test
+    void fencedOriginalCannotGiveUpTheFleetThatWasRebuiltFromIt() {
+        rebuildOnCopy(/* givesUpOld= */ true);
+        start(a);
+
+        assertThat(fleet.site.await(fleet.via(a).giveUpOld())).isFalse();
+
+        assertThat(isFenced(a)).isTrue();
+    }
+
+    @Test
     void hostsThatReturnWithoutTheOriginalStopUntilTheyAreGivenUp() {
         OperatedHost copy = rebuildOnCopy(/* givesUpOld= */ false);
         start(b, c);
         assertThat(List.of(b, c)).noneMatch(host -> host.member(GROUP).isPresent());
         assertThat(fleet.troubles(b)).contains(HOST_FENCED);
+        assertThat(fleet.site.await(fleet.via(b).giveUpOld())).isFalse();
 
         fleet.assertSucceeds(fleet.via(copy).giveUpOld());
 
@@ -387,6 +398,32 @@ final class OldAndNewSideTest {
         fleet.disks.giveUpOld(copy);
 
         start(copy);
+
+        assertOnlyNewSideServes(copy, "{7}", old);
+    }
+
+    /** Adding voters to the recovered group forms a fleet. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givenUpStandaloneHostsStopAfterTheRecoveredHostHasFormedAFleet(boolean isDeclaredFirst) {
+        OperatedHost[] old = standaloneHosts();
+        stop(old);
+        OperatedHost copy = fleet.copyOf(old[0]);
+        fleet.recover(copy, old[1], old[2]);
+        if (isDeclaredFirst) {
+            fleet.disks.giveUpOld(copy);
+        }
+        OperatedHost added = fleet.site.addHost();
+        added.setJoin(copy);
+        start(copy, added);
+        fleet.assertSucceeds(fleet.via(copy).ensure(List.of(GROUP), /* replicas= */ 2));
+        stop(copy);
+        start(copy);
+
+        start(old);
+        if (!isDeclaredFirst) {
+            fleet.assertSucceeds(fleet.via(added).giveUpOld());
+        }
 
         assertOnlyNewSideServes(copy, "{7}", old);
     }
