@@ -19,11 +19,12 @@ import dev.pando.storage.host.HostFence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Decides what a host of a fleet does when its data exists on two sides: after a move or a rebuild, the <em>old</em>
@@ -49,7 +50,7 @@ final class CopyDetector {
     private final Supplier<HostInfo> self;
 
     /** The address at which an original may appear, if the host has ever moved; otherwise empty. */
-    private String movedFrom;
+    private final String movedFrom;
 
     private int missedPolls;
 
@@ -165,13 +166,11 @@ final class CopyDetector {
     }
 
     private void raiseAboutMove(HostInfo twin, HostInfo own) {
-        List<String> otherSide = Stream.concat(
-                        Stream.of(twin.address()), twin.neighbours().stream().filter(host -> !own.neighbours()
-                                .contains(host)))
-                .distinct()
-                .toList();
+        Set<String> otherSide = new TreeSet<>(twin.neighbours());
+        own.neighbours().forEach(otherSide::remove);
+        otherSide.add(twin.address());
         boolean isNewSide = twin.address().equals(movedFrom);
-        guard.raise(new HostConflict(MOVED, isNewSide, twin.address(), twin.fleet(), otherSide));
+        guard.raise(new HostConflict(MOVED, isNewSide, twin.address(), twin.fleet(), List.copyOf(otherSide)));
     }
 
     private void raiseAboutRebuild(HostInfo other, boolean isNewSide) {
@@ -259,13 +258,7 @@ final class CopyDetector {
         if (movedFrom.isEmpty() || guard.stopsMetadata()) {
             return completedFuture(true);
         }
-        return hosts.call(movedFrom, new Request.Describe()).thenCompose(other -> {
-            if (isTwin(other)) {
-                return meetTwin(other);
-            }
-            movedFrom = "";
-            return completedFuture(true);
-        });
+        return findTwin(movedFrom).thenCompose(twin -> twin.map(this::meetTwin).orElseGet(() -> completedFuture(true)));
     }
 
     /**

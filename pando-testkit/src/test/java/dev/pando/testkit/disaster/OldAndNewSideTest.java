@@ -176,6 +176,23 @@ final class OldAndNewSideTest {
     }
 
     @Test
+    void givenUpHostsStopAlthoughEmptyHostsHadTheirAddressesFirst() {
+        OperatedHost[] moved = moveFleet(/* givesUpOld= */ true);
+        List<Disks.Image> images = Stream.of(a, b, c).map(fleet.disks::snapshot).toList();
+        for (OperatedHost host : List.of(a, b, c)) {
+            fleet.disks.wipe(host);
+            host.forgetOtherHosts();
+        }
+        start(a, b, c);
+
+        images.forEach(image -> fleet.disks.install(image, image.source()));
+        start(a, b, c);
+
+        assertOnlyNewSideServes(moved[0], "{1, 2}", a, b, c);
+        assertThat(fleet.troubles(moved[0])).isEmpty();
+    }
+
+    @Test
     void operatorCanKeepTheOldHostsOfAMovedFleet() {
         OperatedHost[] moved = moveFleet(/* givesUpOld= */ false);
         start(a, b, c);
