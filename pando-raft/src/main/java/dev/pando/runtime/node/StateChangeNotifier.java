@@ -88,17 +88,8 @@ final class StateChangeNotifier {
      */
     private void connect() {
         List<Server> now = core.acquaintances();
-        boolean isListed = now.stream().anyMatch(server -> server.id().equals(node.self()));
-        if (!isListed && knownServers.isEmpty()) {
-            // A joining member is replaying old configurations. After a restore or in a clone, those list the
-            // addresses of another cluster. The leader's own connection is enough to catch up.
+        if (knownServers.isEmpty() && !needsConnections(now)) {
             return;
-        }
-        boolean isAlone = node.configuration().servers().size() == 1
-                && node.configuration().contains(node.self());
-        if (isAlone && knownServers.isEmpty()) {
-            return; // it needs no other server to commit, and in a clone the previous configuration is another
-                    // cluster's
         }
         List<Server> both = new ArrayList<>(now);
         for (Server server : knownServers) {
@@ -116,5 +107,17 @@ final class StateChangeNotifier {
                 components.peers.connectTo(knownServers);
             }
         });
+    }
+
+    /**
+     * After a restore or in a clone, old configurations list the servers of another cluster. A member therefore opens
+     * its first connections only once it needs them. A sole member commits by itself, and a joining member that is not
+     * listed yet catches up over the leader's connection.
+     */
+    private boolean needsConnections(List<Server> servers) {
+        boolean isListed = servers.stream().anyMatch(server -> server.id().equals(node.self()));
+        boolean isAlone = node.configuration().servers().size() == 1
+                && node.configuration().contains(node.self());
+        return isListed && !isAlone;
     }
 }
