@@ -250,6 +250,10 @@ final class MembershipMutants {
                     "A directory that was refused as a duplicate replaces the real member while that is down.",
                     RAFT.edit("runtime/context/IdentityStore", "save(marked,", "save(identity,")),
             Mutant.of(
+                    "lagging-peer-refuses-the-moved-member",
+                    "A peer that still lists a member's former address gets the moved member refused as a duplicate.",
+                    RAFT.edit("runtime/node/PeerWiring", "return isRegistered", "return false")),
+            Mutant.of(
                     "s5-late-refusal-is-taken-for-a-loss",
                     "A delayed rejection is mistaken for the loss of acknowledged entries.",
                     CORE.edit(

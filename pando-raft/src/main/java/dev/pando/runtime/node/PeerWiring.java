@@ -113,9 +113,26 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
 
     @Override
     public void onDuplicate(Server peer) {
+        if (isConfirmedDespite(peer) && !resources.environment().fencesCopies()) {
+            return;
+        }
         String evidence = "Member " + node.self() + " is already running at its registered address, according to "
                 + peer.address() + ".";
         Quarantines.stopDuplicate(node, resources, evidence);
+    }
+
+    /**
+     * A lagging peer may still list this member's former address, where an old copy may run. Its rejection proves
+     * nothing while the leader accepts this process, and has registered its address.
+     */
+    private boolean isConfirmedDespite(Server peer) {
+        boolean isRegistered = node.configuration()
+                .server(node.self())
+                .filter(own -> own.address().equals(node.advertised()))
+                .isPresent();
+        return isRegistered
+                && node.core().canCommit()
+                && !peer.id().equals(node.core().leader());
     }
 
     @Override

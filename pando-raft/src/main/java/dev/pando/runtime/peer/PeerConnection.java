@@ -355,7 +355,9 @@ final class PeerConnection implements ConnectionHandler {
         peers.incarnations.disconnected(server.id());
         if (reason.refusal() == Verdict.Code.COPY) {
             peers.listener.onDuplicate(server);
-            return;
+            if (node.isStopped()) {
+                return;
+            }
         }
         Verdict.Code code = reason.refusal();
         if (code != null) {

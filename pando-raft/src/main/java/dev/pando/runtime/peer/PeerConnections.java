@@ -69,7 +69,7 @@ public final class PeerConnections implements PeerLinks {
         /** The process at an address has rejected this member's handshake. */
         default void onRejected(String address, Verdict.Code code) {}
 
-        /** A peer has rejected this process, because another one runs as the same member. */
+        /** A peer has rejected this process, because another one runs as the same member. May stop the node. */
         default void onDuplicate(Server peer) {}
 
         /** Reports the older member with the lowest maximum entry size, connected or not; null if none is known. */

@@ -100,6 +100,29 @@ final class CopiedDirectoryTest implements SimulatedMachine.Owner {
         assertKeepsRunning(copy);
     }
 
+    @Test
+    void movedMemberOutlastsAPeerThatStillKnowsItAtTheOriginalsAddress() throws IOException {
+        cluster.up(cluster.machine(), MemberBootstrap.Intent.JOIN, leader);
+        cluster.up(cluster.machine(), MemberBootstrap.Intent.JOIN, leader);
+        third.crash();
+        original.crash();
+        copyFiles();
+        cluster.up(copy, MemberBootstrap.Intent.RESUME);
+        cluster.runFor(10_000);
+
+        // The third member returns with the original's machine, and meets the copy before it has caught up.
+        cluster.cutOff(original, cluster.othersThan(original, third));
+        cluster.cutOff(third, cluster.othersThan(original, third, copy));
+        original.start(MemberBootstrap.Intent.RESUME, List.of());
+        third.start(MemberBootstrap.Intent.RESUME, List.of());
+        cluster.runFor(10_000);
+        assertThat(failures).isEmpty();
+        cluster.network().healAll();
+
+        cluster.runUntil(() -> original.member() == null, 20_000, "the original stops");
+        assertKeepsRunning(copy);
+    }
+
     private void assertStaysRefused(SimulatedMachine machine) {
         cluster.runFor(1_000);
         machine.crash();
