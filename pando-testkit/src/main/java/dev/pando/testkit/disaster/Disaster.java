@@ -86,7 +86,12 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
             });
         }
         Commands commands = tools.commands().via(survivor);
-        steps.usually(commands::rebuildFleet);
+        Declaration declaration = Declaration.ofRun(site);
+        boolean givesUpFirst = declaration == Declaration.GIVE_UP_FIRST;
+        steps.usually(givesUpFirst ? commands::rebuildFleetAndGiveUpOld : commands::rebuildFleet);
+        if (declaration == Declaration.GIVE_UP_LATER) {
+            steps.usually(commands::giveUpOld);
+        }
         boolean cleansUp = random.happens(CLEANS_UP_PER_MILLE);
         if (cleansUp) {
             steps.usually(() -> Async.forAll(Site.addresses(lost), commands::drain));

@@ -301,7 +301,10 @@ final class OperatorAction {
         }
     }
 
-    /** Rehearses a recovery on a copy of a host, out of reach of the real hosts, and then connects the copy to them. */
+    /**
+     * Recovers a copy of a host, out of reach of the real hosts, and then connects the copy to them. Depending on the
+     * {@link Declaration}, that is a rehearsal or a failover.
+     */
     private void rehearseOnCopy() {
         if (site.hosts().size() >= MAX_HOSTS) {
             return;
@@ -310,11 +313,26 @@ final class OperatorAction {
         site.cutOff(List.of(copy));
         Disks.Image image = disks.snapshot(runningHost);
         disks.install(image, copy);
+        Declaration declaration = Declaration.ofRun(site);
+        if (declaration == Declaration.CLONE) {
+            steps.then(() -> disks.makeClone(copy));
+            steps.then(() -> site.reconnect(List.of(copy)));
+            steps.then(copy::start);
+            steps.waitFor(lastsNanos);
+            steps.then(() -> disks.wipe(copy));
+            return;
+        }
         steps.then(() -> disks.recover(copy, losingAllBut(List.of(runningHost, copy))));
+        if (declaration == Declaration.GIVE_UP_FIRST) {
+            steps.then(() -> disks.giveUpOld(copy));
+        }
         steps.then(copy::start);
         steps.usually(() -> commands.rebuildFleetOutOfReach(copy));
         steps.waitFor(lastsNanos);
         steps.then(() -> site.reconnect(List.of(copy)));
+        if (declaration == Declaration.GIVE_UP_LATER) {
+            steps.usually(() -> commands.via(copy).giveUpOld());
+        }
     }
 
     /** Retires a host, and gives its address to the host of an unrelated fleet. A service still lists the address. */
