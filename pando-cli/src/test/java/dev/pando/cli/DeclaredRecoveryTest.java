@@ -136,7 +136,11 @@ final class DeclaredRecoveryTest {
             assertThat(recovered.closed()).isNotDone();
         }
         try (Member original = options("original").resume(oldAddress)) {
+            assertThat(run("give-up-old --via " + oldAddress)).isOne();
+            assertThat(cli.err()).contains("is the old cluster; nothing was changed");
+
             assertThat(run(awaitAlarm(oldAddress))).isZero();
+            assertThat(cli.err()).contains("the alarm returns if both still run");
             assertThat(original.status().alarms()).isEmpty();
         }
     }

@@ -411,12 +411,12 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         String group = replica.group();
         if (group == null && isClone) {
-            return "run `pando resume --data " + data + " --listen [HOST]:PORT` with an address of its own to start it,"
-                    + " then join other members with empty data directories; give it no address of the old cluster";
+            return "run `pando resume --data " + data + " --listen [HOST]:PORT` with an address of its own and the"
+                    + " cluster's flags, such as --map, then join other members with empty data directories; give it no address of the old cluster";
         }
         return group == null
-                ? "run `pando resume --data " + data + " --listen [HOST]:PORT` or its usual `pando run` to start it,"
-                        + " then join other members with empty data directories"
+                ? "start it with its usual `pando run`, or with `pando resume --data " + data
+                        + " --listen [HOST]:PORT` and the cluster's flags, such as --map; then join other members with empty data directories"
                 : "start the host, then add voters with `pando groups create " + group + " --if-not-exists"
                         + HostRecoveryReport.flagsToAddVoters(recovery) + "`";
     }

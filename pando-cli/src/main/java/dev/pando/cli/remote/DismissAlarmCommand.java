@@ -1,8 +1,10 @@
 package dev.pando.cli.remote;
 
+import dev.pando.Alarm;
 import dev.pando.PandoClient;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,12 +27,19 @@ public final class DismissAlarmCommand extends RemoteCommand {
 
     @Override
     void run() {
-        boolean hadAlarm;
+        List<Alarm> alarms;
         try (PandoClient connected = connect()) {
-            hadAlarm = !connected.status().alarms().isEmpty();
-            runOnMachine(connected::dismissAlarm);
+            alarms = connected.status().alarms();
+            runOnAlarm(connected::dismissAlarm);
         }
-        String text = hadAlarm ? "the alarm is dismissed, and every member keeps its state" : "there is no alarm";
+        String text =
+                alarms.isEmpty() ? "there is no alarm" : "the alarm is dismissed, and every member keeps its state";
         environment.println(json ? Json.line(Json.object().put("dismissed", true)) : text);
+        if (alarms.stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.RECOVERY_CONFLICT)) {
+            environment
+                    .err()
+                    .println("this stops neither cluster, and the alarm returns if both still run: either stop the"
+                            + " recovered cluster's members first, or run `pando give-up-old` through one of them");
+        }
     }
 }

@@ -60,6 +60,10 @@ abstract class RemoteCommand implements Callable<Integer> {
         runWithAdvice("status", "the state machines and their states", operation);
     }
 
+    final void runOnAlarm(Runnable operation) {
+        runWithAdvice("status", "the alarms", operation);
+    }
+
     /**
      * Extends the error of a failed admin operation with whether it may have taken effect, and what to do next.
      *
