@@ -54,22 +54,18 @@ public final class FakeCluster implements PandoFacade {
     public boolean recoversWitness;
 
     /** If set, a backup throws this exception after writing its bytes. */
-    @Nullable
-    IOException backupFailure;
+    @Nullable IOException backupFailure;
 
     /** How many more backups lose their member. */
     int lostBackups;
 
     /** If set, membership changes and leadership transfers throw this exception. */
-    @Nullable
-    RuntimeException failure;
+    @Nullable RuntimeException failure;
 
     /** An optional third member. */
-    @Nullable
-    MemberId third;
+    @Nullable MemberId third;
 
-    @Nullable
-    MachinesStatus machines;
+    @Nullable MachinesStatus machines;
 
     /** The append count in the status. */
     long appends;

@@ -56,8 +56,7 @@ final class Dial implements ConnectionHandler {
     }
 
     /** Returns the host that has responded at the address, if any. */
-    @Nullable
-    HostProcess peer() {
+    @Nullable HostProcess peer() {
         Link opened = link;
         return opened == null ? null : opened.peer();
     }

@@ -39,12 +39,10 @@ final class ClusterFacts {
     final Map<ClusterFacts, String> displaced = new LinkedHashMap<>();
 
     /** The cluster that this one was recovered from; null if no recovery created this one. */
-    @Nullable
-    ClusterFacts predecessor;
+    @Nullable ClusterFacts predecessor;
 
     /** The copied directory in which the recovery ran; null if it ran in an original, or there was none. */
-    @Nullable
-    DiskCopy recoveredOn;
+    @Nullable DiskCopy recoveredOn;
 
     /** When the recovery created this cluster, or {@link #NEVER}. */
     long recoveredNanos = NEVER;

@@ -22,8 +22,7 @@ final class DirectoryFacts {
     final Map<ClusterFacts, BitSet> stored = new LinkedHashMap<>();
 
     /** The fleet that the directory was last seen in; null before it has entered one. */
-    @Nullable
-    FleetFacts fleet;
+    @Nullable FleetFacts fleet;
 
     /** The highest index that the replica of the metadata group has applied. */
     long metadataIndex;
@@ -32,12 +31,10 @@ final class DirectoryFacts {
     long joinedIndex;
 
     /** The host beside which the operator has started this copy; null for an original. */
-    @Nullable
-    OperatedHost original;
+    @Nullable OperatedHost original;
 
     /** What has become of this copy; null for an original. */
-    @Nullable
-    DiskCopy diskCopy;
+    @Nullable DiskCopy diskCopy;
 
     DirectoryFacts() {
         this(new Object());
