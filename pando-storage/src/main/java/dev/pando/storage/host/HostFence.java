@@ -46,7 +46,7 @@ public record HostFence(Kind kind, String otherHost, List<MemberId> originals) {
         String reason =
                 switch (kind) {
                     case COPY ->
-                        "its data directory is a copy of the one that host " + otherHost + " runs on."
+                        "host " + otherHost + " has taken its place, with another copy of the same data directory."
                                 + " Stop this host, and set its directory aside. If the other host is permanently"
                                 + " gone, run: " + unfence;
                     case DISPUTED ->
