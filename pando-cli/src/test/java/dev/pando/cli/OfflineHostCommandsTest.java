@@ -76,6 +76,16 @@ final class OfflineHostCommandsTest {
         assertThat(a.resolve("before-recovery")).doesNotExist();
     }
 
+    @Test
+    void aRecoveryThatGivesUpTheOldClusterPrintsNoCommandForTheFormerAddress() {
+        Cli real = new Cli(PandoFacade.PANDO);
+
+        int exitCode = real.run("recover", "--data", data.toString(), "--group", "a", "--give-up-old", "--yes");
+
+        assertThat(exitCode).as(real.err()).isZero();
+        assertThat(real.out()).contains("--via ADDRESS`, with the address at which you start this host");
+    }
+
     private void copy(Path from, String pattern) throws IOException {
         try (Stream<Path> paths = Files.walk(from)) {
             for (Path path :

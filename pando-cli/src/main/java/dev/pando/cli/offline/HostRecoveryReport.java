@@ -26,6 +26,9 @@ import java.util.TreeMap;
  * voter, so the report ends with the commands that replace the lost hosts and add voters again.
  */
 final class HostRecoveryReport {
+    /** Stands for the host's next address in a printed command. */
+    private static final String PLACEHOLDER = "ADDRESS";
+
     private HostRecoveryReport() {}
 
     static void printPlan(HostRecovery plan, PrintStream out) {
@@ -54,7 +57,7 @@ final class HostRecoveryReport {
         out.flush();
     }
 
-    static void printResult(HostRecovery recovery, boolean isConfirmed, PrintStream out) {
+    static void printResult(HostRecovery recovery, boolean isConfirmed, boolean givesUpOld, PrintStream out) {
         recovery.failures()
                 .forEach((group, failure) -> out.println(
                         "group " + group + ": " + ErrorReport.of(failure).message()));
@@ -66,13 +69,13 @@ final class HostRecoveryReport {
             out.println("assumed to be alive: " + String.join(", ", alive)
                     + "; add any that is permanently lost to --lost");
         }
-        List<String> next = nextCommands(recovery);
+        List<String> next = nextCommands(recovery, givesUpOld);
         if (!isConfirmed) {
             out.println("nothing was changed"
                     + (recovered > 0 ? "; add --yes if the lost hosts' data is permanently gone" : ""));
         } else if (!next.isEmpty()) {
             out.println("start this host, recover the other survivors, and add hosts with --join if too few"
-                    + " remain. Then run:");
+                    + " remain. Then run these commands, " + addressAdvice(recovery.ownAddress(), givesUpOld) + ":");
             next.forEach(command -> out.println("  " + command));
         }
     }
@@ -85,10 +88,10 @@ final class HostRecoveryReport {
      * <p>This host's data does not show whether the fleet has been rebuilt, or whether the lost hosts have returned with
      * empty disks. The commands must work in each of these cases.
      */
-    private static List<String> nextCommands(HostRecovery recovery) {
+    private static List<String> nextCommands(HostRecovery recovery, boolean givesUpOld) {
         List<String> commands = new ArrayList<>();
         if (recovery.isMetadataLost()) {
-            commands.add("rebuild-fleet --if-needed");
+            commands.add("rebuild-fleet --if-needed" + (givesUpOld ? " --give-up-old" : ""));
         }
         Map<Integer, List<String>> byVoters = recoveredGroupsByVoterCount(recovery);
         if (commands.isEmpty() && byVoters.isEmpty()) {
@@ -98,19 +101,35 @@ final class HostRecoveryReport {
         byVoters.forEach((voters, groups) ->
                 commands.add("create " + String.join(" ", groups) + " --replicas " + voters + " --if-not-exists"));
         return commands.stream()
-                .map(command -> "pando groups " + command + " --via " + recovery.ownAddress())
+                .map(command -> "pando groups " + command + " --via " + via(recovery.ownAddress(), givesUpOld))
                 .toList();
     }
 
-    /** Returns the flags of the {@code create} command that completes a single recovered group, with a leading space. */
-    static String flagsToAddVoters(Recovery recovery) {
+    /**
+     * Returns the value of {@code --via}. A directory does not know its next address. After a failover, the former
+     * address leads to the old hosts, so a command must not contain it if those are given up.
+     */
+    private static String via(String formerAddress, boolean givesUpOld) {
+        return givesUpOld ? PLACEHOLDER : formerAddress;
+    }
+
+    private static String addressAdvice(String formerAddress, boolean givesUpOld) {
+        return givesUpOld
+                ? "with the address at which you start this host in place of " + PLACEHOLDER
+                : "with this host's new address in place of " + formerAddress + " if you start it elsewhere";
+    }
+
+    /** Returns the quoted {@code create} command that completes a single recovered group, and the address to use. */
+    static String adviceToAddVoters(String group, Recovery recovery, boolean givesUpOld) {
+        String command = "pando groups create " + group + " --if-not-exists";
         if (!(recovery instanceof LocalRecovery local)) {
-            return "";
+            return "`" + command + "`";
         }
         List<Configuration> known = local.configurations();
         int voters = known.isEmpty() ? 0 : known.get(known.size() - 1).voters().size();
         // A single voter is probably the result of an earlier recovery, so the command's default is the better guess.
-        return (voters > 1 ? " --replicas " + voters : "") + " --via " + local.formerAddress();
+        String flags = (voters > 1 ? " --replicas " + voters : "") + " --via " + via(local.formerAddress(), givesUpOld);
+        return "`" + command + flags + "`, " + addressAdvice(local.formerAddress(), givesUpOld);
     }
 
     /** Groups the names of the recovered groups by the number of voters that they should have again. */
@@ -143,7 +162,7 @@ final class HostRecoveryReport {
         }
     }
 
-    static ObjectNode json(HostRecovery recovery) {
+    static ObjectNode json(HostRecovery recovery, boolean givesUpOld) {
         ObjectNode result = Json.object();
         ArrayNode groups = result.putArray("groups");
         recovery.outcomes().forEach((group, outcome) -> {
@@ -170,7 +189,7 @@ final class HostRecoveryReport {
                 .put("group", group)
                 .put("problem", ErrorReport.of(failure).message()));
         recovery.request().lost().forEach(result.putArray("lost")::add);
-        nextCommands(recovery).forEach(result.putArray("next")::add);
+        nextCommands(recovery, givesUpOld).forEach(result.putArray("next")::add);
         return result;
     }
 

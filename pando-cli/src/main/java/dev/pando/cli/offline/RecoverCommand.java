@@ -191,9 +191,9 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         }
         if (json) {
-            environment.println(Json.line(HostRecoveryReport.json(host)));
+            environment.println(Json.line(HostRecoveryReport.json(host, givesUpOld)));
         } else {
-            HostRecoveryReport.printResult(host, isConfirmed, environment.out());
+            HostRecoveryReport.printResult(host, isConfirmed, givesUpOld, environment.out());
             if (givesUpOld && lost.isEmpty()) {
                 environment.println(
                         isConfirmed
@@ -224,6 +224,9 @@ public final class RecoverCommand implements Callable<Integer> {
             HostRecoveryReport.printPlan(plan, environment.out());
             if (givesUpOld || plan.count(HostRecovery.Action.RECOVER) > 0 || plan.isMetadataLost()) {
                 OldHostsQuestion.lines(givesUpOld).forEach(environment::println);
+            }
+            if (plan.count(HostRecovery.Action.RECOVER) > 0) {
+                environment.println(OldHostsQuestion.EARLY_RETURN);
             }
         }
         checkSpace(plan.bytesToCopy());
@@ -417,7 +420,7 @@ public final class RecoverCommand implements Callable<Integer> {
         return group == null
                 ? "start it with its usual `pando run`, or with `pando resume --data " + data
                         + " --listen [HOST]:PORT` and the cluster's flags, such as --map; then join other members with empty data directories"
-                : "start the host, then add voters with `pando groups create " + group + " --if-not-exists"
-                        + HostRecoveryReport.flagsToAddVoters(recovery) + "`";
+                : "start the host, then add voters with "
+                        + HostRecoveryReport.adviceToAddVoters(group, recovery, givesUpOld);
     }
 }

@@ -4,6 +4,12 @@ import java.util.List;
 
 /** The part of a plan that asks whether the old hosts are given up. Pando cannot tell that from a directory. */
 public final class OldHostsQuestion {
+    /** The exception to each answer, for a plan that recovers groups. */
+    public static final String EARLY_RETURN =
+            "exception: if the lost hosts return before a recovered group first serves,"
+                    + " which may need `pando groups rebuild-fleet`, a fleet keeps their cluster and rejects the recovery;"
+                    + " `pando groups adopt` overrules that";
+
     private OldHostsQuestion() {}
 
     /** Returns the question, or the operator's answer if the command has {@code --give-up-old}. */

@@ -75,6 +75,30 @@ final class RecoveryAdviceTest {
     }
 
     @Test
+    void aFailoverContinuesAtTheSurvivorsNewAddress() throws Exception {
+        loseTwoHosts();
+        hosts.remove(survivor).close();
+        Path data = directories.get(survivor);
+        String advice = run("pando recover --yes --give-up-old --data " + data + " --lost " + String.join(",", lost));
+        assertThat(advice)
+                .contains("`pando groups adopt` overrules", "in place of ADDRESS")
+                .contains("rebuild-fleet --if-needed --give-up-old --via ADDRESS")
+                .doesNotContain("--via " + survivor);
+
+        peers = Stream.generate(ports::address).limit(3).toList();
+        survivor = peers.get(0);
+        directories.put(survivor, data);
+        start(survivor);
+        List<String> commands = commandsIn(advice.replace("ADDRESS", survivor));
+        run(commands.get(0));
+        peers.subList(1, 3).forEach(this::startEmpty);
+        awaitHealthyHosts(3);
+        commands.forEach(this::run);
+
+        assertFleetIsWhole();
+    }
+
+    @Test
     void wipedHostsReturnBeforeTheRebuildAndTheRecovery() throws Exception {
         loseTwoHosts();
         lost.forEach(this::startEmpty);
@@ -162,7 +186,12 @@ final class RecoveryAdviceTest {
         hosts.remove(survivor).close();
         String advice =
                 run("pando recover --yes --data " + directories.get(survivor) + " --lost " + String.join(",", lost));
+        assertThat(advice).contains("new address in place of " + survivor);
         start(survivor);
+        return commandsIn(advice);
+    }
+
+    private static List<String> commandsIn(String advice) {
         return advice.lines()
                 .filter(line -> line.startsWith("  pando "))
                 .map(String::strip)
