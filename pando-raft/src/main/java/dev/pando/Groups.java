@@ -193,6 +193,9 @@ public interface Groups {
      * standalone hosts. The old hosts stop serving their data when they meet these, even if they have a quorum. They keep
      * their files, but clients no longer see the writes that only they have. Repeating the call is harmless.
      *
+     * <p>A fleet rejects a recovery if the group's old cluster works before the recovered one first serves. This call
+     * does not change that; {@link #adopt} does.
+     *
      * @return the hosts that the declaration has reached. Repeat the call once a moved host that is down has started
      * @throws NotDoneException if the client has addresses of the old side; nothing has changed
      * @throws NoLeaderException if a rebuilt fleet has no quorum; nothing has changed

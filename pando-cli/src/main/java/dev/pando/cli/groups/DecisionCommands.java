@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
+import dev.pando.Trouble;
 import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
@@ -131,7 +132,8 @@ final class DecisionCommands {
             description = {
                 "Declares that the hosts at --via continue, after they were moved, rebuilt or recovered. The old hosts"
                         + " stop serving their data when they meet these, even if they have a quorum. They keep their"
-                        + " files. Give only addresses of the side that continues.",
+                        + " files. Give only addresses of the side that continues. A recovery that the fleet has"
+                        + " rejected stays rejected; `pando groups adopt` overrules that.",
                 "With --json: one object with hosts (those that the declaration has reached)."
             })
     static final class GiveUpOld extends GroupsSubcommand {
@@ -144,7 +146,25 @@ final class DecisionCommands {
             List<String> reached = groups.giveUpOldHosts();
             ObjectNode result = Json.object();
             reached.forEach(result.putArray("hosts")::add);
-            print(result, "gave up the old hosts; these continue: " + String.join(", ", reached));
+            print(result, "gave up any other copies of these hosts, which continue: " + String.join(", ", reached));
+            rejectedRecoveries(groups.list().troubles(), connection.asFlags()).forEach(this::warn);
+        }
+
+        /** Returns a warning for each group whose old cluster serves, although the operator has recovered it. */
+        static List<String> rejectedRecoveries(List<Trouble> troubles, String connectionFlags) {
+            return troubles.stream()
+                    .filter(GiveUpOld::isRejectedRecovery)
+                    .map(orphan -> "the old cluster of group " + orphan.group() + " keeps serving, because it worked"
+                            + " before the recovered one could start. To serve the recovered data instead, without the"
+                            + " later writes, run `pando groups adopt " + orphan.group() + " --cluster "
+                            + orphan.cluster().orElseThrow() + " --yes " + connectionFlags + "`")
+                    .toList();
+        }
+
+        /** A listing offers to delete an orphan only if that is a rejected recovery. */
+        private static boolean isRejectedRecovery(Trouble trouble) {
+            return trouble.kind() == Trouble.Kind.ORPHAN
+                    && trouble.remedies().stream().anyMatch(remedy -> remedy.action() == Trouble.Action.DELETE);
         }
     }
 

@@ -110,7 +110,8 @@ final class HostDescriber {
                 agent.guard.givesUpFleet(),
                 /* isUndeclaredRebuild= */ !survivors.isEmpty(),
                 running(survivors),
-                agent.guard.alarm());
+                agent.guard.alarm(),
+                resources.directory().fleet().addressBefore(resources.address()));
     }
 
     /** Returns the survivors that run in this fleet. Only the controller knows that of hosts other than itself. */

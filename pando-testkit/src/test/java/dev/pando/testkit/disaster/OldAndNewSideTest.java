@@ -8,6 +8,8 @@ import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
+import dev.pando.Trouble;
+import dev.pando.Trouble.Action;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.Command;
@@ -295,6 +297,63 @@ final class OldAndNewSideTest {
         assertThat(fleet.site.await(fleet.via(a).giveUpOld())).isFalse();
 
         assertThat(isFenced(a)).isTrue();
+    }
+
+    /** Fails over to a copy of c, and lets all old hosts return before the rebuild. They then write 3. */
+    private OperatedHost returnBeforeTheRebuild() {
+        OperatedHost copy = fleet.copyOf(c);
+        stop(a, b, c);
+        fleet.disks.giveUpOld(copy);
+        fleet.recover(copy, a, b);
+        start(a, b, c);
+        fleet.passSeconds(8);
+        fleet.write(a, 3);
+        return copy;
+    }
+
+    private Trouble trouble(OperatedHost via, Trouble.Kind kind) {
+        return fleet.list(via).troubles().stream()
+                .filter(trouble -> trouble.kind() == kind)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static List<Action> actionsOf(Trouble trouble) {
+        return trouble.remedies().stream().map(Trouble.Remedy::action).toList();
+    }
+
+    @Test
+    void oldHostsThatReturnBeforeTheRebuildServeUntilTheRecoveryIsAdopted() {
+        OperatedHost copy = returnBeforeTheRebuild();
+        fleet.assertSucceeds(fleet.via(copy).giveUpOld());
+        assertThat(fleet.read(copy)).isEqualTo("{1, 3}");
+        Trouble rejected = trouble(copy, Trouble.Kind.ORPHAN);
+        assertThat(actionsOf(rejected)).containsExactly(Action.DELETE, Action.ADOPT);
+
+        fleet.assertSucceeds(fleet.via(copy).adopt(GROUP, rejected.cluster().orElseThrow()));
+
+        assertOnlyNewSideServes(copy, "{1}", a, b, c);
+    }
+
+    @Test
+    void listingRepairsTheOldClusterAfterARejectedFailoverWithoutTheOriginal() {
+        OperatedHost copy = returnBeforeTheRebuild();
+        Trouble fence = trouble(c, HOST_FENCED);
+        assertThat(fence.description()).contains("host " + copy.address() + " has taken its place");
+        assertThat(fence.remedies().get(0).condition()).isEqualTo("if the other copy of its data continues");
+        Trouble left = trouble(copy, Trouble.Kind.HOST_LOST);
+        assertThat(left.description()).contains(c.address() + " has moved to " + copy.address());
+        assertThat(actionsOf(left)).containsExactly(Action.ADD_HOST);
+
+        stop(c);
+        Trouble rejected = trouble(copy, Trouble.Kind.ORPHAN);
+        fleet.assertSucceeds(fleet.via(copy).delete(GROUP, rejected.cluster()));
+        assertThat(actionsOf(trouble(copy, Trouble.Kind.HOST_LOST))).containsExactly(Action.DRAIN);
+        fleet.assertSucceeds(fleet.via(copy).drain(c.address()));
+
+        assertThat(fleet.troubles(copy)).isEmpty();
+        assertThat(copy.member(GROUP)).isPresent();
+        assertThat(fleet.read(copy)).isEqualTo("{1, 3}");
     }
 
     @Test

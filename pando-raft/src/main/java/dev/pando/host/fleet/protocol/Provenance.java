@@ -15,18 +15,21 @@ import java.util.Optional;
  * @param runningSurvivors the survivors of such a rebuild that the host knows to be running in the new fleet. If one of
  *     them also runs in the old fleet, its directory exists twice
  * @param conflict the host's alarm, if it has one
+ * @param movedFrom the address that the host had before its latest move; empty if it has never moved
  */
 public record Provenance(
         long givenUpAtMs,
         boolean givesUpFleet,
         boolean isUndeclaredRebuild,
         List<Origin.Relocation> runningSurvivors,
-        Optional<HostConflict> conflict) {
+        Optional<HostConflict> conflict,
+        String movedFrom) {
     /** What is assumed of an older host. */
     public static final Provenance NONE = new Provenance(
             /* givenUpAtMs= */ 0,
             /* givesUpFleet= */ false,
             /* isUndeclaredRebuild= */ false,
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            /* movedFrom= */ "");
 }

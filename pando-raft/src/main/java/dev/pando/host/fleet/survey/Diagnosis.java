@@ -105,6 +105,18 @@ final class Diagnosis {
                 || survey.hostAt(address).filter(this::isSibling).isPresent();
     }
 
+    /** Returns the address to which a host has moved, once the fleet has no host at the former one. */
+    Optional<String> newAddressOf(String formerAddress) {
+        if (survey.hosts().stream().anyMatch(host -> host.address().equals(formerAddress))) {
+            return Optional.empty();
+        }
+        return members.stream()
+                .filter(host ->
+                        host.isEnrolled() && host.provenance().movedFrom().equals(formerAddress))
+                .map(HostInfo::address)
+                .findFirst();
+    }
+
     /** Counts the hosts that can take a replica of a name. Any replica of that name occupies its host. */
     long spareHosts(String name, List<String> excluded) {
         Set<String> occupied = new HashSet<>(excluded);
@@ -146,11 +158,12 @@ final class Diagnosis {
                 .anyMatch(operation -> operation.state() == Fleet.Operation.State.RUNNING);
     }
 
-    /** Returns a remedy that starts the host, for each of these addresses at which nothing responds. */
+    /** Returns a remedy that starts the host, for each of these addresses at which a host is missing. */
     List<Remedy> startRemedies(List<String> hosts) {
         return hosts.stream()
                 .filter(host -> !UnknownAddress.is(host) && survey.hostAt(host).isEmpty())
                 .distinct()
+                .filter(host -> newAddressOf(host).isEmpty())
                 .map(host -> Remedies.onHost(Action.START_HOST, "", host))
                 .toList();
     }

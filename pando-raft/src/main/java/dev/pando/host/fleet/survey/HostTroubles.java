@@ -94,6 +94,10 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     }
 
     private Trouble unreachable(String address) {
+        Optional<String> newAddress = diagnosis.newAddressOf(address);
+        if (newAddress.isPresent() && survey.deadHosts().contains(address)) {
+            return formerAddress(address, newAddress.get());
+        }
         List<Remedy> remedies = List.of(Remedies.onHost(Action.START_HOST, "", address), retireRemedy(address));
         if (survey.isGivenUp(address)) {
             boolean isRemoved =
@@ -105,6 +109,17 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         }
         String why = survey.census().failures().getOrDefault(address, "Host " + address + " was not reached.");
         return trouble(Kind.HOST_UNREACHABLE, address, why, remedies);
+    }
+
+    /** Describes the address that a host has left. A host that started there would be fenced, and so cannot help. */
+    private Trouble formerAddress(String address, String newAddress) {
+        String description = "Host " + address + " has moved to " + newAddress
+                + ", but groups still have replicas at its former address.";
+        String condition = "if the groups do not switch to the new address by themselves";
+        Remedy remedy = diagnosis.canDrain(address)
+                ? Remedies.onHost(Action.DRAIN, condition, address)
+                : Remedies.of(Action.ADD_HOST, condition + ", and you cannot free a host by deleting an orphan");
+        return trouble(Kind.HOST_LOST, address, description, List.of(remedy));
     }
 
     /** Returns the next step in taking a lost host out of the fleet: add a host if needed, drain, and then remove. */
@@ -284,7 +299,7 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     }
 
     private static Remedy stopCopyRemedy(String address) {
-        return Remedies.onHost(Action.STOP_HOST, "if the original still exists", address);
+        return Remedies.onHost(Action.STOP_HOST, "if the other copy of its data continues", address);
     }
 
     private static Remedy unfenceRemedy(String condition, String address) {

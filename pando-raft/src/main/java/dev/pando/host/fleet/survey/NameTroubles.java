@@ -146,7 +146,7 @@ record NameTroubles(Survey survey, Diagnosis diagnosis, String name, List<GroupV
         if (isRedundant(orphan)) {
             String description = subject + " is a recovery that was rejected, and has never served. The group works.";
             Remedy deletion = Remedies.onCluster(Action.DELETE, "", name, orphan.cluster());
-            return orphan.newTrouble(Kind.ORPHAN, "", description, List.of(deletion));
+            return orphan.newTrouble(Kind.ORPHAN, "", description, List.of(deletion, adoptRemedy(orphan)));
         }
         String description =
                 subject + " does not own the name. It is kept, because it may have writes that no other has.";

@@ -151,7 +151,7 @@ final class DiagnosisTest {
         assertThat(fleet.list().troubles().get(1).remedies().get(1).condition()).contains("--yes");
 
         fleet.successions.put(NEW, new Succession(List.of(OLD), List.of("a", "b"), /* hasServed= */ false));
-        assertThat(troubles()).containsExactly("replica-missing: delete NEW", "orphan: delete NEW");
+        assertThat(troubles()).containsExactly("replica-missing: delete NEW", "orphan: delete NEW, adopt NEW");
 
         fleet.wipe("b");
         assertThat(troubles())
