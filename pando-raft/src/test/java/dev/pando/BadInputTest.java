@@ -75,7 +75,7 @@ final class BadInputTest {
         at("1").start(":0").close();
         Path identity = dir.resolve("1").resolve("identity");
         List<String> lines = Files.readAllLines(identity);
-        String newer = lines.get(0).replace(" 1", " 2") + "\nsomething new\n";
+        String newer = lines.get(0).replace(" 1", " 99") + "\nsomething new\n";
         java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
         crc.update(newer.getBytes(UTF_8));
         Files.writeString(identity, newer + "crc %08x\n".formatted(crc.getValue()));

@@ -6,6 +6,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.host.Declaration;
@@ -49,7 +50,7 @@ public final class HostDeclarations {
 
     /** Gives up the other copies of a directory, the hosts missing at its next rebuild, and its groups' predecessors. */
     public static void giveUpOld(Disk disk, Path path, long nowMs) throws IOException {
-        try (HostDirectory host = OfflineHost.open(disk, path)) {
+        try (HostDirectory host = HostDirectory.openExisting(disk, path, Notices.LOGGED)) {
             List<ClusterId> givenUp = new ArrayList<>();
             if (host.fleet().id().equals(ClusterId.UNKNOWN)) {
                 for (ReplicaRecord replica : host.records()) {
@@ -85,7 +86,7 @@ public final class HostDeclarations {
      */
     public static Clone makeClone(Disk disk, RandomGenerator random, Path path) throws IOException {
         List<ReplicaRecord> orphans;
-        try (HostDirectory host = OfflineHost.open(disk, path)) {
+        try (HostDirectory host = HostDirectory.openExisting(disk, path, Notices.LOGGED)) {
             host.fences().fenceHost(HostFence.UNFINISHED_CLONE);
             orphans = host.records().stream()
                     .filter(replica -> isFenced(host, replica))
@@ -97,7 +98,7 @@ public final class HostDeclarations {
                 path,
                 /* isInMemory= */ false,
                 (group, replica, isFenced) -> cloneReplica(group, replica, random, clone));
-        try (HostDirectory host = OfflineHost.open(disk, path)) {
+        try (HostDirectory host = HostDirectory.openExisting(disk, path, Notices.LOGGED)) {
             for (ReplicaRecord replica : host.records()) {
                 detach(host, replica, clone, orphans.contains(replica));
             }

@@ -140,6 +140,14 @@ public final class HostDirectory implements AutoCloseable {
         return identity;
     }
 
+    /** Like {@link #open}, but never creates a host. The replicas may lack what only the journal has. */
+    public static HostDirectory openExisting(Disk disk, Path directory, Notices notices) throws IOException {
+        Supplier<MemberId> noNewHost = () -> {
+            throw new IllegalStateException("There is no host's data in " + directory + ".");
+        };
+        return open(disk, directory, noNewHost, notices);
+    }
+
     /** Returns whether a directory is a host's; false if it cannot be read. */
     public static boolean isHost(Disk disk, Path directory) {
         try {

@@ -26,7 +26,7 @@ record FencedReplica(Disk disk, HostDirectory host, ReplicaRecord record) implem
 
     /** Returns empty unless the directory is that of a fenced replica. */
     static Optional<FencedReplica> find(Disk disk, Path hostPath, Path replica) throws IOException {
-        HostDirectory host = StoppedHost.openDirectory(new ScratchDisk(disk), hostPath, Notices.LOGGED);
+        HostDirectory host = HostDirectory.openExisting(new ScratchDisk(disk), hostPath, Notices.LOGGED);
         for (ReplicaRecord record : host.records()) {
             if (host.pathOf(record).equals(replica) && isFenced(host, record)) {
                 return Optional.of(new FencedReplica(disk, host, record));

@@ -57,16 +57,6 @@ public final class OfflineHost {
         return HostDirectory.isHost(new FileDiskForReading(), path);
     }
 
-    /**
-     * Locks a host's directory, to change its own records. Its replicas may lack what only the journal has.
-     *
-     * @throws DataDirectoryInUseException if the host is running
-     * @since 0.5
-     */
-    public static HostDirectory open(Disk disk, Path path) throws IOException {
-        return StoppedHost.openDirectory(disk, path, Notices.LOGGED);
-    }
-
     /** Returns the data directories of a group on a host: none, one, or more while a replica is being replaced. */
     public static List<Path> replicasOf(Path path, String group) throws IOException {
         return HostDirectory.replicasOf(new FileDiskForReading(), path, Objects.requireNonNull(group, "group"));

@@ -32,18 +32,8 @@ record StoppedHost(HostDirectory directory, Journal.Replayed replayed, Disk.Lock
         return open(disk, path, Notices.LOGGED, () -> {});
     }
 
-    static HostDirectory openDirectory(Disk disk, Path path, Notices notices) throws IOException {
-        return HostDirectory.open(
-                disk,
-                path,
-                () -> {
-                    throw new IllegalStateException("There is no host's data in " + path + ".");
-                },
-                notices);
-    }
-
     private static StoppedHost open(Disk disk, Path path, Notices notices, Disk.Lock lock) throws IOException {
-        HostDirectory directory = openDirectory(disk, path, notices);
+        HostDirectory directory = HostDirectory.openExisting(disk, path, notices);
         try {
             return new StoppedHost(directory, Journal.replay(disk, directory), lock);
         } catch (IOException | RuntimeException | Error e) {

@@ -14,10 +14,10 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.MetadataMachine;
+import dev.pando.storage.Notices;
 import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.host.HostDirectory;
-import dev.pando.storage.offline.OfflineHost;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -554,7 +554,8 @@ final class OldAndNewSideTest {
     void disputeOfVersion4EndsWhenTheOriginalWorks() throws IOException {
         stop(a);
         MemberId original;
-        try (HostDirectory directory = OfflineHost.open(a.machine.disk(), OperatedHost.DATA)) {
+        try (HostDirectory directory =
+                HostDirectory.openExisting(a.machine.disk(), OperatedHost.DATA, Notices.LOGGED)) {
             original = directory.id();
         }
         String gone = fleet.site.addHost().address();
