@@ -46,8 +46,8 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("read", "statemachine");
         usesBaseAnd("leadership", "peer", "append");
         usesBaseAnd("membership", "peer", "catalog", "append", "leadership");
-        usesBaseAnd("repair", "peer", "snapshot", "statemachine", "divergence");
         usesBaseAnd("recovery", "peer");
+        usesBaseAnd("repair", "peer", "snapshot", "statemachine", "divergence", "recovery");
         usesBaseAnd("quiescence");
         usesAllAbove("node");
         usesAllAbove("local");

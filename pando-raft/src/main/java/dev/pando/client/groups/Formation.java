@@ -13,6 +13,7 @@ import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.protocol.CallerScope;
 import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.host.fleet.protocol.ReportedConflict;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
 import dev.pando.host.fleet.survey.Surveyor;
@@ -77,7 +78,8 @@ record Formation(Census census) {
     private static void requireOneSide(List<HostInfo> found) {
         for (HostInfo host : found) {
             if (host.hasFleet() && found.stream().anyMatch(host::opposes)) {
-                throw new NotDoneException(host.conflict().orElseThrow().explain(host.address())
+                ReportedConflict alarm = ReportedConflict.of(host.conflict()).orElseThrow();
+                throw new NotDoneException(alarm.explain(host.address())
                         + " Until then, connect only to the hosts of one side. Nothing has changed.");
             }
         }

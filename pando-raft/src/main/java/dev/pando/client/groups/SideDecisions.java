@@ -10,8 +10,6 @@ import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
 import dev.pando.internal.loop.Async;
-import dev.pando.storage.host.HostConflict;
-import dev.pando.storage.host.HostFence;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -136,15 +134,10 @@ public final class SideDecisions {
     }
 
     private static void requireNotReplaced(HostInfo host) {
-        HostConflict alarm = host.conflict().orElse(null);
-        if (alarm != null && alarm.cause() == HostConflict.Cause.RECOVERED && !alarm.isNewSide()) {
-            throw new NotDoneException("Host " + host.address() + " is on the old side. Nothing has changed. "
-                    + alarm.explain(host.address()));
-        }
-        HostFence fence = host.details().fence().orElse(null);
-        if (fence != null && fence.kind() == HostFence.Kind.DISPUTED) {
-            throw new NotDoneException("Host " + host.address() + " is on the old side. Nothing has changed. "
-                    + fence.explain(host.address()));
+        String reason = host.whyReplaced().orElse(null);
+        if (reason != null) {
+            throw new NotDoneException(
+                    "Host " + host.address() + " is on the old side. Nothing has changed. " + reason);
         }
     }
 }

@@ -10,10 +10,10 @@ import dev.pando.client.hosts.HostRequests.Located;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.protocol.NoResponseException;
 import dev.pando.host.fleet.protocol.Ownership;
+import dev.pando.host.fleet.protocol.ReportedConflict;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.storage.host.HostConflict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -280,12 +280,12 @@ final class GroupLookup {
         }
     }
 
-    /** Returns the error for a client that has reached both sides of a {@link HostConflict}; otherwise null. */
+    /** Returns the error for a client that has reached both sides of a {@link ReportedConflict}; otherwise null. */
     private @Nullable RaftException conflict() {
         for (Map.Entry<String, Located> one : responses.entrySet()) {
             for (Map.Entry<String, Located> other : responses.entrySet()) {
                 if (opposes(one.getValue(), other.getKey(), other.getValue())) {
-                    HostConflict alarm = one.getValue().conflict().orElseThrow();
+                    ReportedConflict alarm = one.getValue().conflict().orElseThrow();
                     return new GroupExistsException("Hosts " + one.getKey() + " and " + other.getKey()
                             + " have separate copies of group '" + group + "'. " + alarm.explain(one.getKey())
                             + " Until then, connect only to the hosts of one side.");
@@ -296,7 +296,7 @@ final class GroupLookup {
     }
 
     private static boolean opposes(Located one, String otherAddress, Located other) {
-        HostConflict alarm = one.conflict().orElse(null);
+        ReportedConflict alarm = one.conflict().orElse(null);
         if (alarm == null) {
             return false;
         }
@@ -306,12 +306,7 @@ final class GroupLookup {
                         && other.cluster() != null
                         && !one.cluster().equals(other.cluster()));
         ClusterId otherFleet = other.ownership().fleet().id();
-        // The client may know the other host under an alias.
-        boolean claimsOtherSide = otherFleet.equals(alarm.otherFleet())
-                && other.conflict()
-                        .filter(theirs -> theirs.isNewSide() != alarm.isNewSide())
-                        .isPresent();
-        return isAffected && (claimsOtherSide || alarm.isOtherSide(otherAddress, otherFleet));
+        return isAffected && alarm.opposes(otherAddress, otherFleet, other.conflict());
     }
 
     private Ownership newestOwnership(List<String> addresses) {

@@ -7,6 +7,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.RecordCodec;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Ownership;
+import dev.pando.host.fleet.protocol.ReportedConflict;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.PendingCalls;
@@ -14,7 +15,6 @@ import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.loop.ApplicationLoop;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.storage.host.HostConflict;
 import dev.pando.transport.Hello;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.Transport;
@@ -59,7 +59,7 @@ public final class HostRequests implements HostAccess {
             boolean isInFleet,
             @Nullable List<ClusterId> recorded,
             Ownership ownership,
-            Optional<HostConflict> conflict) {
+            Optional<ReportedConflict> conflict) {
         /** Creates the response of a host that reports no ownership. */
         public Located(
                 @Nullable ClusterId cluster,
@@ -105,7 +105,7 @@ public final class HostRequests implements HostAccess {
                     found.isInFleet(),
                     found.clusters().orElse(null),
                     found.ownership().orElse(Ownership.NONE),
-                    found.conflict());
+                    ReportedConflict.of(found.conflict()));
         }));
     }
 

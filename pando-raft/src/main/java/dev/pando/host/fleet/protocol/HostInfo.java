@@ -8,6 +8,7 @@ import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.metadata.Trailing;
 import dev.pando.storage.host.HostConflict;
+import dev.pando.storage.host.HostFence;
 import dev.pando.transport.HostPacket;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +99,17 @@ public record HostInfo(
 
     public Optional<HostConflict> conflict() {
         return provenance().conflict();
+    }
+
+    /** Explains the alarm or the fence that puts this host on the old side of a recovery; empty if there is none. */
+    public Optional<String> whyReplaced() {
+        return conflict()
+                .filter(alarm -> alarm.cause() == HostConflict.Cause.RECOVERED && !alarm.isNewSide())
+                .map(alarm -> alarm.explain(address()))
+                .or(() -> details()
+                        .fence()
+                        .filter(fence -> fence.kind() == HostFence.Kind.DISPUTED)
+                        .map(fence -> fence.explain(address())));
     }
 
     /** Returns whether this host has an alarm, and the other host is on the other side of that conflict. */
