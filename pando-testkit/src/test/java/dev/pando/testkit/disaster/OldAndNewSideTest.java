@@ -290,6 +290,27 @@ final class OldAndNewSideTest {
     }
 
     @Test
+    void remediesRepairAMergeThatBringsTwoCopiesOfOneHostTogether() {
+        stop(a, b, c);
+        OperatedHost first = fleet.copyOf(a);
+        OperatedHost second = fleet.copyOf(a);
+        for (OperatedHost copy : List.of(first, second)) {
+            fleet.recover(copy, b, c);
+            fleet.assertSucceeds(fleet.via(copy).rebuildFleetAndGiveUpOld());
+            fleet.write(copy, 2);
+        }
+        fleet.site.cutOff(List.of(first));
+        start(b, c);
+        fleet.site.reconnect(List.of(first));
+        fleet.assertSucceeds(fleet.via(first).merge(b.address()));
+        fleet.passSeconds(8);
+
+        fleet.followRemedies(b);
+
+        assertThat(fleet.read(b)).isEqualTo("{1, 2}");
+    }
+
+    @Test
     void fencedOriginalCannotGiveUpTheFleetThatWasRebuiltFromIt() {
         rebuildOnCopy(/* givesUpOld= */ true);
         start(a);

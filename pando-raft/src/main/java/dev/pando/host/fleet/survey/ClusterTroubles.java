@@ -120,8 +120,8 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         }
         String host = replica.host();
         return switch (replica.state()) {
-            case STOPPED -> trouble(Kind.REPLICA_STOPPED, replica, restartRemedies(host));
-            case FAILED -> trouble(Kind.REPLICA_FAILED, replica, restartRemedies(host));
+            case STOPPED -> trouble(Kind.REPLICA_STOPPED, replica, restartRemedies(replica));
+            case FAILED -> trouble(Kind.REPLICA_FAILED, replica, restartRemedies(replica));
             case MISSING ->
                 group.leader() == null
                         ? Optional.empty()
@@ -148,12 +148,16 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         return trouble(Kind.REPLICA_SURPLUS, replica, remedies);
     }
 
-    private List<Remedy> restartRemedies(String host) {
-        return group.leader() == null
-                ? List.of(resumeRemedy(host))
-                : List.of(
-                        resumeRemedy(host),
-                        Remedies.onReplica(Action.REPLACE, "if its data is unusable", group.name(), host));
+    /** A fenced replica cannot be resumed. Its host lifts the fence once it is enrolled and has a quorum. */
+    private List<Remedy> restartRemedies(ReplicaState replica) {
+        List<Remedy> remedies = new ArrayList<>();
+        if (!replica.isFenced()) {
+            remedies.add(resumeRemedy(replica.host()));
+        }
+        if (group.leader() != null) {
+            remedies.add(Remedies.onReplica(Action.REPLACE, "if its data is unusable", group.name(), replica.host()));
+        }
+        return remedies;
     }
 
     private Remedy resumeRemedy(String host) {

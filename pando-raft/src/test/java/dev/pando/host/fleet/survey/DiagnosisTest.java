@@ -169,6 +169,13 @@ final class DiagnosisTest {
     }
 
     @Test
+    void aFencedReplicaIsNotResumed() {
+        fleet.recordOwner(OLD, "a");
+        fleet.fence(OLD, "a");
+        assertThat(troubles()).containsExactly("group-down:", "replica-stopped:");
+    }
+
+    @Test
     void aSecondRebuildIsMergedInsteadOfRecoveringItsGroups() {
         fleet.run(OLD, "ab");
         fleet.rebuiltSeparately = "b";
