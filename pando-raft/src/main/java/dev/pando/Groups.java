@@ -170,7 +170,7 @@ public interface Groups {
      * deletes no group, and forgets all operations. A group without a surviving replica keeps its name, and is lost until
      * it is restored or deleted. New names are refused until each lost host is drained or removed.
      *
-     * @throws NotDoneException if the metadata group has a quorum, or there is no fleet
+     * @throws NotDoneException if the metadata group has a quorum and has not split, or there is no fleet
      * @since 0.3
      */
     default void rebuildFleet() {
@@ -181,7 +181,7 @@ public interface Groups {
      * Like {@link #rebuildFleet}, and declares that the old fleet is given up, as {@link #giveUpOldHosts} does. Never
      * call this in a rehearsal.
      *
-     * @throws NotDoneException if the metadata group has a quorum, or there is no fleet
+     * @throws NotDoneException if the metadata group has a quorum and has not split, or there is no fleet
      * @since 0.5
      */
     default void rebuildFleetAndGiveUpOld() {

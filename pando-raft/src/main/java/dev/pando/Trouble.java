@@ -38,7 +38,7 @@ public record Trouble(
         SECOND_REBUILD,
         /** A host has stopped all its replicas, because its data directory may exist twice. */
         HOST_FENCED,
-        /** The metadata group has no quorum, so groups cannot be changed. */
+        /** The metadata group has no quorum, so groups cannot be changed, or it has split into several quorums. */
         NO_METADATA_QUORUM,
         /** Several clusters have one name, and no record decides between them. */
         GROUP_CONFLICT,

@@ -89,6 +89,10 @@ final class FleetRecoveryMutants {
                     "disaster-rehearsal-fences-the-original",
                     "A running original is fenced when it meets a fleet that was rebuilt from its copy.",
                     RAFT.edit("host/agent/CopyDetector", "if (isRunning) {", "if (false) {")),
+            Mutant.of(
+                    "disaster-moved-fleet-counts-as-split",
+                    "A rebuild brings moved hosts and their originals into one fleet.",
+                    RAFT.edit("host/fleet/survey/MetadataSplit", " || awaitChoiceOfSide(members)", "")),
             mutant(
                     "disaster-listing-omits-a-remedy",
                     "The listing does not say how to take a lost host out of the fleet.",

@@ -11,13 +11,13 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.HostConditions;
-import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.plan.CreationPlan;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.NoResponseException;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
+import dev.pando.host.fleet.survey.MetadataSplit;
 import dev.pando.host.fleet.survey.Survey;
 import dev.pando.host.fleet.survey.Surveyor;
 import dev.pando.internal.Failures;
@@ -317,11 +317,10 @@ public final class FleetClient {
         Request.Read quorumCheck = new Request.Read(/* after= */ "", /* limit= */ 0);
         return Async.<HostInfo, Request.Directory>forAll(survivors, host -> census.call(host, quorumCheck))
                 .thenCompose(reads -> {
-                    if (reads.stream().anyMatch(Request.Directory::isCurrent)) {
-                        throw new NotDoneException(MetadataGroup.HAS_QUORUM);
-                    }
-                    return SideDecisions.declare(census, givesUpOld ? survivors : List.of());
+                    boolean hasQuorum = reads.stream().anyMatch(Request.Directory::isCurrent);
+                    return hasQuorum ? MetadataSplit.require(census, lost) : completedFuture(true);
                 })
+                .thenCompose(checked -> SideDecisions.declare(census, givesUpOld ? survivors : List.of()))
                 .thenCompose(done -> census.bootstrap(lost))
                 .thenCompose(done -> enrol(addresses, /* excusesDead= */ true))
                 .thenCompose(members -> {

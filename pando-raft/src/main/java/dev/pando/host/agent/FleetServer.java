@@ -438,12 +438,10 @@ final class FleetServer {
         if (!request.replaced().equals(enrolment.fleet())) {
             return completedFuture(false);
         }
-        if (hasQuorum) {
-            throw new NotDoneException(MetadataGroup.HAS_QUORUM);
-        }
         if (agent.guard.stopsMetadata()) {
             throw new NotDoneException(agent.whyNotEnrolled());
         }
-        return new Rebuilder(enrolment, agent).rebuild(request.replaced(), agent.state(), request.expected());
+        return new Rebuilder(enrolment, agent, hasQuorum)
+                .rebuild(request.replaced(), agent.state(), request.expected());
     }
 }

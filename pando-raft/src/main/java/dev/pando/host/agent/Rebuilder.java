@@ -2,17 +2,16 @@ package dev.pando.host.agent;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.metadata.Metadata;
-import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
+import dev.pando.host.fleet.survey.MetadataSplit;
 import dev.pando.internal.loop.Async;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Rebuilds a fleet whose metadata group has permanently lost its quorum. {@link FleetServer} calls it for an operator,
- * on the fleet's loop.
+ * Rebuilds a fleet whose metadata group has permanently lost its quorum, or has {@linkplain MetadataSplit split}.
+ * {@link FleetServer} calls it for an operator, on the fleet's loop.
  *
  * <p>The <em>survivors</em> are the fleet's hosts that still respond. This host fetches the newest metadata among them,
  * and bootstraps a new fleet that inherits it. The other hosts enter that fleet when they meet this host.
@@ -34,8 +33,9 @@ import java.util.stream.Stream;
  *
  * @param enrolment starts the new fleet on this host
  * @param hosts sends requests to the other hosts
+ * @param hasOwnQuorum whether this host has just read the metadata linearizably
  */
-record Rebuilder(Enrolment enrolment, Hosts hosts) {
+record Rebuilder(Enrolment enrolment, Hosts hosts, boolean hasOwnQuorum) {
     /**
      * Rebuilds a fleet. Returns false if another caller was first.
      *
@@ -58,21 +58,21 @@ record Rebuilder(Enrolment enrolment, Hosts hosts) {
         List<HostInfo> survivors = census.found().stream()
                 .filter(host -> host.fleet().equals(fleet) && !host.details().isCopy())
                 .toList();
-        return requireNoQuorum(survivors)
+        return hasQuorum(survivors)
+                .thenCompose(hasQuorum -> hasQuorum ? MetadataSplit.require(census, fleet) : completedFuture(true))
                 .thenCompose(checked -> newestMetadata(survivors, own))
                 .thenCompose(state -> bootstrap(fleet, state, survivors, expected));
     }
 
     /** Repeats the caller's check, because this host may reach a working part of the fleet that the caller did not. */
-    private CompletableFuture<?> requireNoQuorum(List<HostInfo> survivors) {
+    private CompletableFuture<Boolean> hasQuorum(List<HostInfo> survivors) {
+        if (hasOwnQuorum) {
+            return completedFuture(true);
+        }
         List<HostInfo> working = survivors.stream().filter(HostInfo::hasQuorum).toList();
         Request.Read quorumCheck = new Request.Read(/* after= */ "", /* limit= */ 0);
         return Async.<HostInfo, Request.Directory>forAll(working, host -> hosts.call(host.address(), quorumCheck))
-                .thenAccept(reads -> {
-                    if (reads.stream().anyMatch(Request.Directory::isCurrent)) {
-                        throw new NotDoneException(MetadataGroup.HAS_QUORUM);
-                    }
-                });
+                .thenApply(reads -> reads.stream().anyMatch(Request.Directory::isCurrent));
     }
 
     private CompletableFuture<Metadata> newestMetadata(List<HostInfo> survivors, Metadata own) {

@@ -36,7 +36,9 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
         addresses.addAll(named);
         addresses.addAll(survey.census().excluded().keySet());
         List<Trouble> troubles = new ArrayList<>();
-        if (lacksQuorum()) {
+        if (!survey.rivalLeaders.isEmpty()) {
+            troubles.add(split());
+        } else if (lacksQuorum()) {
             troubles.add(noQuorum());
         }
         for (String address : addresses) {
@@ -71,6 +73,12 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
                 .filter(voter -> !survey.responds(voter.address()))
                 .count();
         return down > 0 && 2 * down >= voters.size();
+    }
+
+    private Trouble split() {
+        String description = "The fleet's metadata group has no common quorum. It has split, and each of the hosts "
+                + String.join(", ", survey.rivalLeaders) + " leads a part of it.";
+        return trouble(Kind.NO_METADATA_QUORUM, "", description, List.of(Remedies.of(Action.REBUILD_FLEET, "")));
     }
 
     private Trouble noQuorum() {

@@ -46,6 +46,9 @@ public final class Survey {
     private final Census census;
     final Notices notices;
 
+    /** The hosts that lead the parts of the metadata group; empty unless it has {@linkplain MetadataSplit split}. */
+    final List<String> rivalLeaders;
+
     /** The fleet as its metadata records it; null if the hosts have none. */
     private final @Nullable Fleet fleet;
 
@@ -70,9 +73,11 @@ public final class Survey {
             Map<String, List<HostPacket.Replica>> replicas,
             Map<String, List<TrashEntry>> trashByHost,
             Notices notices,
+            List<String> rivalLeaders,
             Predicate<String> isWanted) {
         this.census = census;
         this.notices = notices;
+        this.rivalLeaders = rivalLeaders;
         this.fleet = directory == null ? null : directory.fleet();
         this.ledger = Optional.ofNullable(directory).flatMap(Request.Directory::ledger);
         this.isCurrent = directory != null && directory.isCurrent();

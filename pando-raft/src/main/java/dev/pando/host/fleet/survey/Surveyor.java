@@ -15,6 +15,7 @@ import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -65,7 +66,16 @@ public final class Surveyor {
         List<String> requested = fitsInPage ? List.copyOf(new TreeSet<>(names)) : List.of();
         return Async.forAll(census.found(), host -> readHost(host, requested))
                 .thenCompose(done -> readTrashes())
-                .thenApply(done -> new Survey(census, directory, replicasByHost, trashByHost, notices, this::isWanted));
+                .thenCompose(done -> findRivalLeaders())
+                .thenApply(rivals ->
+                        new Survey(census, directory, replicasByHost, trashByHost, notices, rivals, this::isWanted));
+    }
+
+    private CompletableFuture<List<String>> findRivalLeaders() {
+        return Optional.ofNullable(directory)
+                .flatMap(read -> read.fleet().id())
+                .map(fleet -> MetadataSplit.leaders(census, fleet))
+                .orElseGet(() -> completedFuture(List.of()));
     }
 
     private boolean isWanted(String name) {
