@@ -9,12 +9,14 @@ import dev.pando.Readiness;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
+import dev.pando.host.fleet.metadata.GroupRecord;
 import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
 import dev.pando.internal.Failures;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.bootstrap.Discovered;
@@ -179,11 +181,21 @@ final class Enrolment {
     List<String> otherHosts() {
         Stream<String> disputing = guard.fence().map(HostFence::otherHost).stream();
         Stream<String> current = Stream.concat(remoteQuorum.addresses(), screening.successor().stream());
-        return Stream.of(seeds.stream(), contacts().stream(), Stream.of(formerAddress()), disputing, current)
+        Stream<String> recorded = Stream.concat(contacts().stream(), metadataMembers());
+        return Stream.of(seeds.stream(), recorded, Stream.of(formerAddress()), disputing, current)
                 .flatMap(addresses -> addresses)
                 .filter(address -> !address.isEmpty() && !address.equals(resources.address()))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the addresses of the replica's peers. A new host is among them before it is among the contacts. */
+    private Stream<String> metadataMembers() {
+        return Stream.ofNullable(host.view(GroupNames.METADATA))
+                .flatMap(replica -> Stream.ofNullable(replica.member()))
+                .flatMap(member -> GroupRecord.membersOf(member.roster()).stream())
+                .map(entry -> entry.server().address())
+                .filter(address -> !UnknownAddress.is(address));
     }
 
     /** Takes one step towards a replica that is in contact with its fleet. */

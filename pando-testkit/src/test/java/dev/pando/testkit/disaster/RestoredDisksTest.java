@@ -56,6 +56,29 @@ final class RestoredDisksTest {
         assertThat(fleet.troubles(first)).contains(Trouble.Kind.REPLICA_FAILED);
     }
 
+    @Test
+    void outdatedOnlyVoterStopsWhenItsHostReachesAHostThatWasStillJoining() {
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
+        OperatedHost former = fleet.holder();
+        OperatedHost added = fleet.site.addHost();
+        added.setJoin(fleet.host(0));
+        added.start();
+        fleet.passUntil(() -> added.metadataMember().isPresent(), Site.SECOND / 1_000);
+        Disks.Image earlier = fleet.disks.snapshot(former);
+        fleet.passSeconds(5);
+        fleet.assertSucceeds(fleet.via(added).ensure(List.of(GROUP), /* replicas= */ 2));
+        fleet.write(added, 2);
+        fleet.disks.install(earlier, former);
+        fleet.site.cutOff(List.of(former));
+        former.start();
+        fleet.passUntil(() -> former.member(GROUP).isPresent());
+
+        assertThat(added.isController()).isFalse(); // the controller would contact the host by itself
+        fleet.site.reconnect(former, added);
+
+        fleet.passUntil(() -> former.member(GROUP).isEmpty());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void quorumFromBeforeAMoveStopsWithoutTheMetadataGroup(boolean startsCutOff) {
