@@ -6,7 +6,9 @@ import dev.pando.NoLeaderException;
 import dev.pando.Term;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
@@ -195,8 +197,16 @@ final class Screening {
             return index > own.index();
         }
         // A rebuild from a directory at a new address may be only a rehearsal on a copy.
-        boolean mayBeCopy = !other.details().origin().movedSince(own.lineage()).isEmpty();
+        Origin origin = other.details().origin();
+        boolean mayBeCopy = !origin.movedSince(own.lineage()).isEmpty()
+                || origin.moved().stream().anyMatch(relocation -> hasOriginal(own, relocation));
         return other.succeeds(ownFleet()) || (other.lineage().isSiblingOf(own.lineage()) && !mayBeCopy);
+    }
+
+    /** Returns whether the host from whose directory a sibling was rebuilt has itself enrolled in this fleet. */
+    private static boolean hasOriginal(Metadata own, Origin.Relocation relocation) {
+        HostRecord recorded = own.hosts().get(relocation.formerAddress());
+        return recorded != null && recorded.isEnrolled() && relocation.host().equals(recorded.id());
     }
 
     /** Acts on another host's metadata, unless newer metadata of that fleet is known. */

@@ -311,6 +311,24 @@ final class OldAndNewSideTest {
     }
 
     @Test
+    void undeclaredRebuildDoesNotStopAnotherRebuildInWhichItsOriginalRuns() {
+        OperatedHost copy = rebuildOnCopy(/* givesUpOld= */ false);
+        fleet.site.cutOff(List.of(copy));
+        start(b);
+        fleet.assertSucceeds(fleet.via(b).rebuildFleetAndGiveUpOld());
+        start(a, c);
+
+        fleet.site.reconnect(List.of(copy));
+        fleet.passUntil(a::hasAlarm);
+        fleet.passSeconds(15);
+
+        assertThat(List.of(fleet.read(b), fleet.read(copy))).containsExactly("{1}", "{1, 2}");
+        fleet.assertSucceeds(fleet.via(copy).giveUpOld());
+        fleet.passUntil(
+                () -> Stream.of(a, b, c).allMatch(host -> host.member(GROUP).isEmpty()));
+    }
+
+    @Test
     void fencedOriginalCannotGiveUpTheFleetThatWasRebuiltFromIt() {
         rebuildOnCopy(/* givesUpOld= */ true);
         start(a);
