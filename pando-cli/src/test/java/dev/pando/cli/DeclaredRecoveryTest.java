@@ -13,6 +13,7 @@ import dev.pando.cli.support.PandoFacade;
 import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
@@ -87,7 +88,8 @@ final class DeclaredRecoveryTest {
     void cloneAndItsJoinerNeverConnectToTheOldAddress() throws IOException {
         recover("--clone");
         int oldPort = Integer.parseInt(oldAddress.substring(oldAddress.indexOf(':') + 1));
-        try (ServerSocketChannel old = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", oldPort));
+        InetSocketAddress oldSocket = new InetSocketAddress(InetAddress.getLoopbackAddress(), oldPort);
+        try (ServerSocketChannel old = ServerSocketChannel.open().bind(oldSocket);
                 Member clone = options("copy").resume(newAddress);
                 Member joiner = options("joiner").join("127.0.0.1:0", newAddress)) {
             joiner.log().append("new".getBytes(UTF_8));

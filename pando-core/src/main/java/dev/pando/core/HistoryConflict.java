@@ -7,8 +7,5 @@ package dev.pando.core;
  * @param term the term of the other member's entry that shows the difference
  * @param isProven whether the other member has committed that index too, so that the cluster has two histories. If
  *     not, the other member may just be a deposed leader
- * @hidden Internal.
- * @since 0.5
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
-public record HistoryConflict(long index, long term, boolean isProven) {}
+record HistoryConflict(long index, long term, boolean isProven) {}

@@ -398,9 +398,19 @@ public final class RaftCore {
         return state.lackingIndex;
     }
 
-    /** Returns the latest contradiction of the committed entries, or null. If it is proven, the member must stop. */
-    public @Nullable HistoryConflict conflict() {
+    /** Returns the latest contradiction of the committed entries, or null. */
+    @Nullable HistoryConflict conflict() {
         return state.conflict;
+    }
+
+    /** Returns the committed index at which another member's log has last differed from this one's, or -1. */
+    public long conflictIndex() {
+        return state.conflict == null ? -1 : state.conflict.index();
+    }
+
+    /** Returns whether that other member has committed its entry too, so that this member must stop. */
+    public boolean hasSecondHistory() {
+        return state.conflict != null && state.conflict.isProven();
     }
 
     /**

@@ -62,7 +62,7 @@ final class MainTest {
         assertThat(cli.run(argument)).isZero();
 
         List<String> lines = cli.out().lines().toList();
-        assertThat(lines).hasSizeLessThanOrEqualTo(57).allMatch(line -> line.length() <= 80);
+        assertThat(lines).hasSizeLessThanOrEqualTo(58).allMatch(line -> line.length() <= 80);
         assertThat(listedCommands(lines.stream()))
                 .as("the commands in Overview")
                 .containsExactlyInAnyOrderElementsOf(

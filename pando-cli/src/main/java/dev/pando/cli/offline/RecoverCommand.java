@@ -21,8 +21,8 @@ import dev.pando.runtime.bootstrap.HostRecovery;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.directory.AsideCopy;
-import dev.pando.storage.directory.Quarantine;
+import dev.pando.storage.ancestry.Quarantine;
+import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.offline.OfflineHost;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -243,7 +243,7 @@ public final class RecoverCommand implements Callable<Integer> {
     /** Fails a confirmed recovery whose copy cannot fit, before it changes anything. A plan only warns. */
     private void checkSpace(long bytes) throws IOException {
         long usableBytes = new FileDisk().usableBytes(data);
-        if (bytes == 0 || AsideCopy.fits(bytes, usableBytes)) {
+        if (bytes == 0 || DataDirectory.copiesFit(bytes, usableBytes)) {
             return;
         }
         String problem = "the copy of the old data needs " + bytes + " bytes, and only " + usableBytes

@@ -30,11 +30,10 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.ancestry.Ancestry;
+import dev.pando.storage.ancestry.Quarantine;
 import dev.pando.storage.directory.Admission;
-import dev.pando.storage.directory.AsideCopy;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
-import dev.pando.storage.directory.Quarantine;
 import dev.pando.storage.offline.ReplayedDirectory;
 import dev.pando.storage.offline.TrialStart;
 import dev.pando.storage.snapshot.FileSnapshotReader;
@@ -339,11 +338,7 @@ public final class LocalRecovery implements Recovery {
 
     /** Returns the least disk space that the copy before the recovery needs. */
     public long bytesToCopy() throws IOException {
-        return skipsCopy ? 0 : asideCopy().leastBytes();
-    }
-
-    private AsideCopy asideCopy() {
-        return new AsideCopy(opened.replayed().disk(), opened.directory().path(), /* copiesUnfinished= */ false);
+        return skipsCopy ? 0 : opened.directory().leastCopyBytes();
     }
 
     void checkStateIsAccepted() {
@@ -392,7 +387,7 @@ public final class LocalRecovery implements Recovery {
             }
             DataDirectory directory = opened.directory();
             Path aside = skipsCopy
-                    ? asideCopy().unusedPath(COPY_SUFFIX)
+                    ? directory.unusedCopyPath(COPY_SUFFIX)
                     : directory.copyAside(COPY_SUFFIX, /* copiesUnfinished= */ false);
             directory.checkInPlace();
             if (store == null) {

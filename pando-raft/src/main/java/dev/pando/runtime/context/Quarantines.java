@@ -2,8 +2,8 @@ package dev.pando.runtime.context;
 
 import dev.pando.InvalidDataException;
 import dev.pando.internal.FailureCause;
+import dev.pando.storage.ancestry.Quarantine;
 import dev.pando.storage.directory.Identity;
-import dev.pando.storage.directory.Quarantine;
 import java.nio.file.Path;
 
 /** Stops a member whose data must not serve but may be the newest, and records the {@link Quarantine}. */

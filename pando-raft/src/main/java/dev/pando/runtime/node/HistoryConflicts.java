@@ -1,11 +1,10 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.HistoryConflict;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Quarantines;
 
-/** Acts on a {@link HistoryConflict}: a proof stops the member, and a suspicion is logged. Runs on the node's loop. */
+/** Acts on a contradicted commit: a proof stops the member, and a suspicion is logged. Runs on the node's loop. */
 final class HistoryConflicts {
     private final NodeContext node;
     private final NodeResources resources;
@@ -17,18 +16,18 @@ final class HistoryConflicts {
     }
 
     void check() {
-        HistoryConflict conflict = node.core().conflict();
-        if (conflict == null) {
+        long index = node.core().conflictIndex();
+        if (index < 0) {
             return;
         }
-        if (conflict.isProven()) {
-            Quarantines.stopSecondHistory(node, resources, conflict.index());
+        if (node.core().hasSecondHistory()) {
+            Quarantines.stopSecondHistory(node, resources, index);
         } else if (!hasWarned) {
             hasWarned = true;
-            String message = "This member ignores a leader whose log, with an entry of term {}, lacks the committed"
+            String message = "This member ignores a leader whose log lacks the committed"
                     + " entry at index {}. If disks were restored from snapshots, this member may have the newest"
                     + " data: restore the others again, and start this member first.";
-            node.log().warn(message, conflict.term(), conflict.index());
+            node.log().warn(message, index);
         }
     }
 }

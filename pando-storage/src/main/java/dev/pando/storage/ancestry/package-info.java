@@ -1,4 +1,4 @@
-/** The record that a recovery leaves in a member's identity. */
+/** The records in a member's identity about other histories of its data: recoveries, and quarantines. */
 @NullMarked
 package dev.pando.storage.ancestry;
 

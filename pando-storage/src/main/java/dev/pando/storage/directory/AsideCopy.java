@@ -28,12 +28,8 @@ import org.jspecify.annotations.Nullable;
  * are the snapshots, the checkpoint files, and all log segments but the newest. A member only reads, renames and deletes
  * such a file: a truncation is written to the newest segment, and no file is recycled. The one exception is the repair
  * of a corrupt segment, whose corruption both directories share anyway.
- *
- * @hidden Internal.
- * @since 0.5
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
-public final class AsideCopy {
+final class AsideCopy {
     /** The disk space that a copy must leave for the change that follows it. */
     static final long RESERVE_BYTES = 256 << 10;
 
@@ -42,24 +38,24 @@ public final class AsideCopy {
     private final boolean copiesUnfinished;
 
     /** @param copiesUnfinished whether to include the unfinished files that every start deletes */
-    public AsideCopy(Disk disk, Path directory, boolean copiesUnfinished) {
+    AsideCopy(Disk disk, Path directory, boolean copiesUnfinished) {
         this.disk = disk;
         this.directory = directory;
         this.copiesUnfinished = copiesUnfinished;
     }
 
     /** Returns whether copies of this size fit on a disk. The free space is -1 if it is unknown. */
-    public static boolean fits(long bytes, long usableBytes) {
+    static boolean fits(long bytes, long usableBytes) {
         return usableBytes < 0 || bytes + RESERVE_BYTES <= usableBytes;
     }
 
     /** Returns the disk space that the copy needs if the file system has hard links. */
-    public long leastBytes() throws IOException {
+    long leastBytes() throws IOException {
         return bytesWithout(finishedFiles());
     }
 
     /** Returns an unused path for the copy; see {@link DataDirectory#copyAside}. */
-    public Path unusedPath(String suffix) throws IOException {
+    Path unusedPath(String suffix) throws IOException {
         boolean hasName = !Set.of("", ".", "..").contains(Objects.toString(directory.getFileName(), ""));
         Path named = hasName ? directory : directory.toAbsolutePath().normalize();
         Path first = disk.canCreateSibling(named) && !isReplica()

@@ -473,7 +473,7 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Durably copies the member's data to a sibling directory. If this directory is a mount point or a host's replica,
      * or its parent is not writable, the copy becomes a subdirectory instead. The member must not be running.
-     * The copy may {@linkplain AsideCopy share finished files} with the original.
+     * The copy may share finished files with the original.
      *
      * @param suffix appended to the directory's name, such as {@code .before-recovery}. Without its leading dot, it is
      *     the name of the subdirectory
@@ -491,6 +491,21 @@ public final class DataDirectory implements AutoCloseable {
      */
     public Path copyAside(String suffix, boolean copiesUnfinished) throws IOException {
         return new AsideCopy(disk, directory, copiesUnfinished).write(suffix);
+    }
+
+    /** Returns the least disk space that a copy without the unfinished files needs. */
+    public long leastCopyBytes() throws IOException {
+        return new AsideCopy(disk, directory, /* copiesUnfinished= */ false).leastBytes();
+    }
+
+    /** Returns the path that {@link #copyAside} would use. */
+    public Path unusedCopyPath(String suffix) throws IOException {
+        return new AsideCopy(disk, directory, /* copiesUnfinished= */ false).unusedPath(suffix);
+    }
+
+    /** Returns whether copies of this size fit on a disk. The free space is -1 if it is unknown. */
+    public static boolean copiesFit(long bytes, long usableBytes) {
+        return AsideCopy.fits(bytes, usableBytes);
     }
 
     /** Closes any stores that are still open and releases the lock. */

@@ -3,6 +3,7 @@ package dev.pando.storage.directory;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.ancestry.Ancestry;
+import dev.pando.storage.ancestry.Quarantine;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.ancestry.Ancestry;
+import dev.pando.storage.ancestry.Quarantine;
 import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.internal.Failures;
 import dev.pando.storage.internal.Remedies;

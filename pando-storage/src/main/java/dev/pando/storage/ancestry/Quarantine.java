@@ -1,15 +1,11 @@
-package dev.pando.storage.directory;
+package dev.pando.storage.ancestry;
 
 import dev.pando.core.membership.MemberId;
 import java.nio.file.Path;
 
 /**
  * Why a member must not start with its data, although that data may be the newest. Only an operator ends a quarantine.
- *
- * @hidden Internal.
- * @since 0.5
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum Quarantine {
     /** The member is not in quarantine. */
     NONE,
@@ -19,7 +15,7 @@ public enum Quarantine {
     SECOND_HISTORY;
 
     /** Returns what has happened to the data in a directory, and what to do. */
-    String explain(MemberId member, Path directory) {
+    public String explain(MemberId member, Path directory) {
         return switch (this) {
             case NONE -> throw new IllegalStateException("Member " + member + " is not in quarantine.");
             case DUPLICATE ->
