@@ -17,9 +17,13 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Forwards the events of a run (roles, packets, commits and faults) to a {@link Trace}. */
+/** Forwards the events of a run (roles, packets, commits and faults) to a {@link Trace}, and logs the faults. */
 final class TraceReporter implements Observer, FaultListener, NetworkTap {
+    private static final Logger LOG = LoggerFactory.getLogger(Simulation.class);
+
     private final World world;
     private final Trace trace;
     private final Map<SimulatedMachine, String> roles = new HashMap<>();
@@ -122,17 +126,24 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
 
     @Override
     public void happened(@Nullable SimulatedMachine machine, String what) {
+        log(machine, what);
         trace.mark(world.nowNanos(), number(machine), Trace.Mark.FAULT, what);
     }
 
     @Override
     public void lasting(@Nullable SimulatedMachine machine, String what, long nanos, Runnable heal) {
         long span = ++spans;
+        log(machine, what + ", for " + nanos / 1_000_000 + " ms");
         trace.begin(world.nowNanos(), span, number(machine), what);
         world.time().schedule(nanos, () -> {
             trace.end(world.nowNanos(), span);
             heal.run();
         });
+    }
+
+    /** Puts a fault or an operator's step among the members' log lines, which do not show the virtual time. */
+    private void log(@Nullable SimulatedMachine machine, String what) {
+        LOG.debug("At {} ms: {}{}", world.nowNanos() / 1_000_000, machine == null ? "" : machine.host() + " ", what);
     }
 
     private static int number(@Nullable SimulatedMachine machine) {
