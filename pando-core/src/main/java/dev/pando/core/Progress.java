@@ -73,9 +73,7 @@ final class Progress extends ByValue {
     /** The match index when that round was opened. A rejection of a later index may still be a delayed response. */
     long lossCheckIndex;
 
-    /**
-     * Whether the follower has lost entries that it acknowledged. Never reset, though a later leader may not notice.
-     */
+    /** Whether the follower has lost entries that it acknowledged. A later leader may not notice. */
     boolean isLacking;
 
     Progress(MemberId member, long nextIndex) {

@@ -57,6 +57,7 @@ final class Replication {
     void onAppendResponse(LeaderState leader, Progress progress, AppendResponse response) {
         progress.responded(response.round());
         if (response.success()) {
+            checkForReturn(progress, response);
             accepted(progress, response.index());
         } else if (response.index() > progress.matchIndex && response.index() < progress.nextIndex) {
             // A hint shows where the logs may match; only a success proves it (§3.5, backtracking by term).
@@ -85,6 +86,16 @@ final class Replication {
         } else if (response.round() >= progress.lossCheckRound) {
             progress.isLacking = true;
             state.send(new Message.Lacking(state.self, progress.member, leader.term, progress.matchIndex));
+        }
+    }
+
+    /**
+     * Counts a lacking follower again if it acknowledges the lost entries after the loss. The rejections then came from
+     * an outdated copy of its directory, which ran for a moment beside the real member.
+     */
+    private static void checkForReturn(Progress progress, AppendResponse response) {
+        if (response.round() >= progress.lossCheckRound && response.index() >= progress.matchIndex) {
+            progress.isLacking = false;
         }
     }
 

@@ -66,6 +66,26 @@ class LackingTest {
         assertThat(leader.core.commitIndex()).isEqualTo(3);
     }
 
+    /** An outdated copy of B's directory ran for a moment, and the real B then responds again. */
+    @Test
+    void followerCountsAgainOnceItShowsTheLostEntries() {
+        acknowledge();
+        leader.receive(rejection(2, 0));
+        leader.drain();
+        leader.receive(rejection(2, 1));
+        assertThat(leader.drain().messages()).contains(new Message.Lacking(A, B, 2, 2));
+        leader.propose("x");
+        leader.drain();
+        leader.persisted();
+        leader.receive(appended(B, A, 2, 3)); // sent before the loss
+
+        leader.receive(new Message.AppendResponse(B, A, 2, true, 1, 0, 0, 1)); // the copy has only entry 1
+        assertThat(leader.core.commitIndex()).isEqualTo(2);
+
+        leader.receive(new Message.AppendResponse(B, A, 2, true, 3, 0, 0, 1));
+        assertThat(leader.core.commitIndex()).isEqualTo(3);
+    }
+
     /** The follower sent the rejection during the probing round, before it received the entry. */
     @Test
     void delayedRejectionOfAnEntryAcknowledgedSinceIsIgnored() {
