@@ -41,6 +41,9 @@ public final class PredecessorWatch {
     /** Where members of other clusters were seen since the last round. */
     private final Set<String> suspects = new LinkedHashSet<>();
 
+    /** The addresses at which members of a predecessor were last found, oldest first. A member may have moved there. */
+    private final Set<String> sightings = new LinkedHashSet<>();
+
     private long roundsWithoutFinding;
 
     public PredecessorWatch(NodeContext node, NodeResources resources, PeerDialer dialer, ConflictAlarm alarm) {
@@ -78,6 +81,7 @@ public final class PredecessorWatch {
             return;
         }
         Set<String> addresses = new LinkedHashSet<>(resources.descent().addresses());
+        addresses.addAll(sightings);
         // This member dials its own cluster's addresses anyway, and a rejection there makes the address a suspect.
         node.configuration().servers().forEach(server -> addresses.remove(server.address()));
         addresses.addAll(suspects);
@@ -85,6 +89,14 @@ public final class PredecessorWatch {
         roundsWithoutFinding++;
         new PredecessorSurvey(node, resources.environment().transport(), resources.descent(), new Round())
                 .start(addresses);
+    }
+
+    private void rememberSighting(String address) {
+        sightings.remove(address);
+        sightings.add(address);
+        if (sightings.size() > MAX_SUSPECTS) {
+            sightings.remove(sightings.iterator().next());
+        }
     }
 
     private final class Round implements PredecessorSurvey.Observer {
@@ -97,6 +109,7 @@ public final class PredecessorWatch {
         @Override
         public void onFound(PredecessorSurvey survey, String address, Packet.StatusReply status) {
             roundsWithoutFinding = 0;
+            rememberSighting(address);
             ClusterId predecessor = status.cluster();
             MemberId original = resources.descent().originals().get(predecessor);
             if (original != null

@@ -202,4 +202,22 @@ final class RecoveryConflictTest extends RecoveryScenario {
 
         assertDisplaced("replaced by " + newSite.get(0).generation, b, c);
     }
+
+    @Test
+    void givingUpStopsAnOriginalThatWasFoundAtANewAddress() {
+        List<Node> newSite = failOver(Declaration.NONE);
+        Node neighbour = newSite.get(2);
+        neighbour.stop();
+        a.machine.swapAddresses(neighbour.machine);
+        startInOrder("a bc");
+        start(neighbour);
+        b.stop();
+        c.stop();
+        restart(a);
+        assertConflictShowsOn(List.of(a, newSite.get(0)));
+
+        await(operator.commands.giveUpOld(newSite.get(0)));
+
+        assertDisplaced("replaced by " + newSite.get(0).generation, a);
+    }
 }
