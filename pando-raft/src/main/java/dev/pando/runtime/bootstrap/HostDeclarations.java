@@ -87,9 +87,10 @@ public final class HostDeclarations {
     public static Clone makeClone(Disk disk, RandomGenerator random, Path path) throws IOException {
         List<ReplicaRecord> orphans;
         try (HostDirectory host = HostDirectory.openExisting(disk, path, Notices.LOGGED)) {
+            boolean isRepeated = host.fences().ofHost().equals(Optional.of(HostFence.UNFINISHED_CLONE));
             host.fences().fenceHost(HostFence.UNFINISHED_CLONE);
             orphans = host.records().stream()
-                    .filter(replica -> isFenced(host, replica))
+                    .filter(replica -> isFenced(host, replica, isRepeated))
                     .toList();
         }
         Clone clone = new Clone();
@@ -108,9 +109,10 @@ public final class HostDeclarations {
         return clone;
     }
 
-    private static boolean isFenced(HostDirectory host, ReplicaRecord replica) {
+    /** A fence names its cluster. An interrupted run may have changed that cluster's id without updating the fence. */
+    private static boolean isFenced(HostDirectory host, ReplicaRecord replica, boolean isRepeated) {
         Standing standing = host.fences().standingOf(replica).orElse(Standing.UNCONTESTED);
-        return standing.isFenced() && standing.cluster().equals(clusterOf(host, replica));
+        return standing.isFenced() && (isRepeated || standing.cluster().equals(clusterOf(host, replica)));
     }
 
     private static void cloneReplica(String group, ReplayedDirectory replica, RandomGenerator random, Clone clone) {
