@@ -1,11 +1,15 @@
 package dev.pando.testkit.disaster;
 
+import static dev.pando.Trouble.Action.STOP_HOST;
 import static dev.pando.Trouble.Kind.NO_METADATA_QUORUM;
 import static dev.pando.Trouble.Kind.RECOVERY_CONFLICT;
 import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.pando.Fleet;
+import dev.pando.GroupListing;
+import dev.pando.Trouble;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -76,5 +80,22 @@ final class SplitMetadataTest {
         assertThat(fleet.troubles(holder)).contains(NO_METADATA_QUORUM);
         fleet.followRemedies(holder);
         assertOneFleetServes(holder, b, c);
+    }
+
+    @Test
+    void listingNamesTwoMovedCopiesThatDoNotKnowOfEachOther() {
+        rebuildOnHolder();
+        holder.stop();
+        OperatedHost first = fleet.copyOf(holder);
+        OperatedHost second = fleet.copyOf(holder);
+        start(first, second);
+
+        GroupListing listing = fleet.site.await(fleet.viaAll(first, second).list()).orElseThrow();
+
+        assertThat(listing.troubles())
+                .filteredOn(trouble -> trouble.kind() == RECOVERY_CONFLICT)
+                .flatExtracting(Trouble::remedies)
+                .extracting(Trouble.Remedy::action, Trouble.Remedy::host)
+                .containsExactlyInAnyOrder(tuple(STOP_HOST, first.address()), tuple(STOP_HOST, second.address()));
     }
 }

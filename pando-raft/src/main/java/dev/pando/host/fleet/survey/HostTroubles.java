@@ -157,6 +157,12 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
             String description = "Host " + address + " runs on a copy of another host's data directory.";
             return Optional.of(trouble(Kind.HOST_FENCED, address, description, List.of(stopCopyRemedy(address))));
         }
+        HostInfo twin = unnoticedTwinOf(host).orElse(null);
+        if (twin != null) {
+            String description = "Hosts " + address + " and " + twin.address()
+                    + " run on copies of the same data directory. Both may accept writes.";
+            return Optional.of(trouble(Kind.RECOVERY_CONFLICT, address, description, List.of(stopCopyRemedy(address))));
+        }
         if (diagnosis.isSibling(host)) {
             return Optional.of(secondRebuild(address, host));
         }
@@ -180,6 +186,15 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
             return Optional.of(unhealthy(address, description, Action.RESTART_HOST));
         }
         return Optional.empty();
+    }
+
+    /** If two copies of a directory both have new addresses, neither host looks for the other, so neither has the alarm. */
+    private Optional<HostInfo> unnoticedTwinOf(HostInfo host) {
+        return survey.census().found().stream()
+                .filter(other -> other.isEnrolled() && other.fleet().equals(host.fleet()))
+                .filter(other -> Objects.equals(other.id(), host.id()) && !other.address().equals(host.address()))
+                .filter(other -> other.conflict().isEmpty())
+                .findFirst();
     }
 
     private static List<Remedy> conflictRemedies(String address, HostConflict alarm) {
