@@ -1,5 +1,6 @@
 package dev.pando.testkit.disaster;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ final class Contacts {
     /** When a link was last cut, or one of its ends paused. */
     private final Map<Link, Long> disturbedNanos = new HashMap<>();
 
+    private final List<Link> disturbedAtLastSample = new ArrayList<>();
+
     private record Link(OperatedHost from, OperatedHost to) {}
 
     Contacts(Site site) {
@@ -24,15 +27,19 @@ final class Contacts {
     }
 
     void sample() {
+        // A fault may have lasted until just before this sample, and a connection attempt in that time hangs.
+        disturbedAtLastSample.forEach(link -> disturbedNanos.put(link, site.now()));
+        disturbedAtLastSample.clear();
         List<OperatedHost> running = site.hosts(OperatedHost::isUp);
         for (OperatedHost from : running) {
             for (OperatedHost to : running) {
                 if (from.machine.isStalled() || site.world.network().isCut(from.machine.host(), to.machine.host())) {
-                    disturbedNanos.put(new Link(from, to), site.now());
-                    disturbedNanos.put(new Link(to, from), site.now());
+                    disturbedAtLastSample.add(new Link(from, to));
+                    disturbedAtLastSample.add(new Link(to, from));
                 }
             }
         }
+        disturbedAtLastSample.forEach(link -> disturbedNanos.put(link, site.now()));
     }
 
     /** Returns since when both hosts have been running and connected, or {@link ClusterFacts#NEVER}. */

@@ -220,9 +220,17 @@ final class WayOut {
             case DELETE -> site.await(commands.delete(group, remedy.cluster()));
             case ADOPT -> site.await(commands.adopt(group, remedy.cluster().orElseThrow()));
             case MERGE -> site.await(commands.merge(remedy.host()));
-            case GIVE_UP_OLD -> site.await(commands.giveUpOld());
+            case GIVE_UP_OLD -> giveUpOld(commands, attemptsOf(remedy));
             case DISMISS_ALARM -> site.await(commands.dismissAlarm());
             case UNFENCE -> site.await(commands.unfence(remedy.host()));
+        }
+    }
+
+    /** If the command fails again, the new side may have lost its quorum. The error and the manual then advise a rebuild. */
+    private void giveUpOld(Commands commands, int attempt) {
+        boolean hasSucceeded = site.await(commands.giveUpOld());
+        if (!hasSucceeded && attempt > 1) {
+            site.await(commands.rebuildFleetAndGiveUpOld());
         }
     }
 

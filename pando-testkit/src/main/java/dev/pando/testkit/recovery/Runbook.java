@@ -111,12 +111,20 @@ public final class Runbook {
         // A restore stops no member of the backup's source, so that is the operator's duty.
         site.nodes(node -> node.generation != null && kept.isRestoredFrom(node.generation))
                 .forEach(commands::rejoin);
+        site.nodes(node -> runsAtUnknownAddress(node, kept)).forEach(commands::rejoin);
         // Run the commands on a member that can commit and is no witness, if there is one.
         Node best = Collections.max(
                 working, Comparator.comparing(Node::canCommit).thenComparing(node -> !node.machine.isWitness()));
         commands.endHalts(Objects.requireNonNull(best.serving()));
         commands.removeAbsent(best);
         site.nodes(node -> node.serving() == null).forEach(this::remedy);
+    }
+
+    /** Returns whether a predecessor's member runs where the kept cluster does not look, so that the operator must stop it. */
+    private static boolean runsAtUnknownAddress(Node node, Generation kept) {
+        Generation recovered = node.generation == null ? null : kept.recoveredFrom(node.generation);
+        Generation.Confirmed plan = recovered == null ? null : recovered.recovery;
+        return plan != null && node.serving() != null && !plan.names(node.address());
     }
 
     /**

@@ -32,6 +32,9 @@ final class Volumes {
 
     /** Moves a member by copying its directory. The old machine boots later, and then the new one reboots. */
     void moveByCopy(Node old, boolean overrides) {
+        if (old.status == null) {
+            return; // the member has begun to serve since the oracle last looked
+        }
         old.stop();
         old.isAway = true;
         old.isCopy = true;
@@ -105,7 +108,8 @@ final class Volumes {
 
     private static boolean isInStep(Node node, Status first) {
         Status own = Objects.requireNonNull(node.serving()).briefStatus();
-        return own.term() == first.term()
+        return node.status != null
+                && own.term() == first.term()
                 && own.rosterIndex() == first.rosterIndex()
                 && own.members().size() == first.members().size();
     }

@@ -624,4 +624,20 @@ final class OldAndNewSideTest {
 
         assertThat(fleet.read(copy)).isEqualTo("{1, 2}");
     }
+
+    @Test
+    void newSideWithoutAQuorumGivesUpTheOldOneWithAnotherRebuild() {
+        OperatedHost copy = rebuildOnCopy(/* givesUpOld= */ false);
+        OperatedHost[] added = {fleet.site.addHost(), fleet.site.addHost()};
+        List.of(added).forEach(host -> host.setJoin(copy));
+        start(added);
+        start(a, b, c);
+        stop(added);
+        fleet.passSeconds(5);
+        assertThat(fleet.site.await(fleet.via(copy).giveUpOld())).isFalse();
+
+        fleet.assertSucceeds(fleet.via(copy).rebuildFleetAndGiveUpOld());
+
+        assertOnlyNewSideServes(copy, "{1, 2}", a, b, c);
+    }
 }
