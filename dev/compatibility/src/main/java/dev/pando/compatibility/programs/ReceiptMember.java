@@ -3,19 +3,15 @@ package dev.pando.compatibility.programs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;
-import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import dev.pando.StateMachine;
+import dev.pando.compatibility.programs.Sum.NewReceipt;
+import dev.pando.compatibility.programs.Sum.Receipt;
 import dev.pando.json.JsonCodec;
 import java.io.BufferedReader;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.function.LongFunction;
 
@@ -32,35 +28,6 @@ public final class ReceiptMember {
     private static final long COMPARISON_MS = 3_000;
 
     private ReceiptMember() {}
-
-    public record Receipt(long sum) {}
-
-    public record NewReceipt(long sum, String currency) {}
-
-    private static final class Sum<R> implements StateMachine<Long, R> {
-        private final LongFunction<R> receipt;
-        private long sum;
-
-        Sum(LongFunction<R> receipt) {
-            this.receipt = receipt;
-        }
-
-        @Override
-        public R apply(CommandContext context, Long amount) {
-            sum += amount;
-            return receipt.apply(sum);
-        }
-
-        @Override
-        public void snapshot(OutputStream out) throws IOException {
-            new DataOutputStream(out).writeLong(sum);
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            sum = new DataInputStream(in).readLong();
-        }
-    }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         boolean isFirstRelease = arguments[0].equals("1");

@@ -3,19 +3,15 @@ package dev.pando.compatibility.programs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;
-import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import dev.pando.StateMachine;
+import dev.pando.compatibility.programs.Sum.NewReceipt;
+import dev.pando.compatibility.programs.Sum.Receipt;
 import dev.pando.json.JsonCodec;
 import java.io.BufferedReader;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -48,10 +44,6 @@ public final class ResultsMember {
 
     private ResultsMember() {}
 
-    public record Receipt(long sum) {}
-
-    public record NewReceipt(long sum, String currency) {}
-
     /** A state machine that adds up its commands, and how it presents the sum. */
     private record Results<R>(String name, Codec<R> codec, LongFunction<R> ofSum) {
         MachineType<Long, R> type() {
@@ -64,31 +56,6 @@ public final class ResultsMember {
 
         void submit(Member member) {
             member.machine(type()).submit(1L, StoredData.TIMEOUT);
-        }
-    }
-
-    private static final class Sum<R> implements StateMachine<Long, R> {
-        private final LongFunction<R> result;
-        private long sum;
-
-        Sum(LongFunction<R> result) {
-            this.result = result;
-        }
-
-        @Override
-        public R apply(CommandContext context, Long amount) {
-            sum += amount;
-            return result.apply(sum);
-        }
-
-        @Override
-        public void snapshot(OutputStream out) throws IOException {
-            new DataOutputStream(out).writeLong(sum);
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            sum = new DataInputStream(in).readLong();
         }
     }
 
