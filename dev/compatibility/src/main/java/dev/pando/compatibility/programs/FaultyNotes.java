@@ -19,6 +19,10 @@ final class FaultyNotes implements StateMachine<String, String> {
     static final MachineType<String, String> TYPE = new MachineType<>("notes", Codec.strings(), Codec.strings());
 
     static final String FAIL = "fail";
+
+    /** Fails like {@link #FAIL}, but with its own name as the reason. */
+    static final String FAIL_LAST = "fail-last";
+
     static final String ARM = "arm";
 
     private String notes = "";
@@ -31,11 +35,15 @@ final class FaultyNotes implements StateMachine<String, String> {
     /** Submits a command that causes a halt, and returns the halt's index. */
     static long halt(Member member, String command) throws InterruptedException {
         var unused = member.machine(TYPE).submitAsync(command);
-        return awaitHalt(member);
+        StoredData.await("a halt", () -> haltedIndex(member) > 0);
+        return haltedIndex(member);
     }
 
-    static long awaitHalt(Member member) throws InterruptedException {
-        StoredData.await("a halt", () -> haltedIndex(member) > 0);
+    /** Waits for the halt at {@link #FAIL_LAST}. A replay halts briefly at earlier commands, until it reaches their skips. */
+    static long awaitLastHalt(Member member) throws InterruptedException {
+        StoredData.await(
+                "the last halt",
+                () -> member.status().machines().orElseThrow().trouble().contains(FAIL_LAST));
         return haltedIndex(member);
     }
 
@@ -51,6 +59,9 @@ final class FaultyNotes implements StateMachine<String, String> {
     public String apply(CommandContext context, String command) {
         if (command.equals(FAIL)) {
             throw new IllegalStateException("This command always fails.");
+        }
+        if (command.equals(FAIL_LAST)) {
+            throw new IllegalStateException(FAIL_LAST);
         }
         if (command.equals(ARM)) {
             deadlineMs = context.timeMs() + 1;

@@ -37,7 +37,7 @@ final class HaltSample implements RecipeSample {
         FaultyNotes.awaitRunning(member);
 
         if (round == RecipeData.LAST_ROUND) {
-            long lastHalt = FaultyNotes.halt(member, FaultyNotes.FAIL);
+            long lastHalt = FaultyNotes.halt(member, FaultyNotes.FAIL_LAST);
             notes.add(haltLine(lastHalt));
         }
     }
@@ -49,7 +49,7 @@ final class HaltSample implements RecipeSample {
 
     @Override
     public List<String> read(Member member) throws InterruptedException {
-        long lastHalt = FaultyNotes.awaitHalt(member);
+        long lastHalt = FaultyNotes.awaitLastHalt(member);
         member.skip(lastHalt);
         FaultyNotes.awaitRunning(member);
         String stored = member.machine(FaultyNotes.TYPE).read("");
