@@ -90,7 +90,8 @@ final class SplitMetadataTest {
         OperatedHost second = fleet.copyOf(holder);
         start(first, second);
 
-        GroupListing listing = fleet.site.await(fleet.viaAll(first, second).list()).orElseThrow();
+        GroupListing listing =
+                fleet.site.await(fleet.viaAll(first, second).list()).orElseThrow();
 
         assertThat(listing.troubles())
                 .filteredOn(trouble -> trouble.kind() == RECOVERY_CONFLICT)

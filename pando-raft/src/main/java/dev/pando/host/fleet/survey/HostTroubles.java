@@ -192,7 +192,8 @@ record HostTroubles(Survey survey, Diagnosis diagnosis) {
     private Optional<HostInfo> unnoticedTwinOf(HostInfo host) {
         return survey.census().found().stream()
                 .filter(other -> other.isEnrolled() && other.fleet().equals(host.fleet()))
-                .filter(other -> Objects.equals(other.id(), host.id()) && !other.address().equals(host.address()))
+                .filter(other -> Objects.equals(other.id(), host.id())
+                        && !other.address().equals(host.address()))
                 .filter(other -> other.conflict().isEmpty())
                 .findFirst();
     }
