@@ -1,6 +1,7 @@
 package dev.pando.testkit.recovery;
 
 import dev.pando.Status;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.situation.Situation;
 import java.util.List;
@@ -131,7 +132,12 @@ final class Meetings {
         if (own == null || plan == null || plan.declaration() != Declaration.CLONE || !plan.names(address)) {
             return;
         }
-        boolean isConfigured = node.via.contains(address) || own.ownAddresses.contains(address);
+        if (UnknownAddress.is(address)) {
+            return; // the placeholder of a clone that was cloned again
+        }
+        // A joining member that the operator has sent to an old member learns further addresses there.
+        boolean hasAskedOldMember = node.status == null && node.via.stream().anyMatch(plan::names);
+        boolean isConfigured = hasAskedOldMember || node.via.contains(address) || own.ownAddresses.contains(address);
         if (!isConfigured && !address.equals(node.address()) && !address.equals(node.borrowedAddress)) {
             oracle.fail(OperatorCheck.CLONES_STAY_APART, "the clone at " + node + " connects to " + address);
         }

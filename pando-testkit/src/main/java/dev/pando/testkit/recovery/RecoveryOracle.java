@@ -90,7 +90,7 @@ final class RecoveryOracle {
         Generation other = Objects.requireNonNull(node.generation);
         Generation recovered = chosen.recoveredFrom(other);
         if (recovered == null) {
-            return chosen.isRestoredFrom(other) && !site.hasMajority(node, sinceNanos);
+            return chosen.isRestoredFrom(other) && !site.canBeElected(node, sinceNanos);
         }
         boolean isOriginal =
                 node.is(Objects.requireNonNull(recovered.recovery).recovered().id());
@@ -183,7 +183,7 @@ final class RecoveryOracle {
         boolean predecessorWorks = site.membersOf(plan.predecessor()).stream()
                 .filter(old -> plan.names(old.address()) && old.hasServedSince(sinceNanos))
                 .filter(old -> !old.address().equals(node.borrowedAddress)) // a member does not dial its own name
-                .anyMatch(old -> site.hasMajority(old, sinceNanos));
+                .anyMatch(old -> site.canBeElected(old, sinceNanos));
         if (predecessorWorks && site.isConnectedSince(sinceNanos)) {
             fail(
                     OperatorCheck.NO_SILENT_LOSS,

@@ -93,7 +93,7 @@ public final class Runbook {
         Generation kept = clusterToKeep();
         List<Node> members = kept == null ? List.of() : site.membersOf(kept);
         List<Node> working = members.stream()
-                .filter(node -> node.canCommit() || canBeElected(node))
+                .filter(node -> node.canCommit() || site.canBeElected(node, site.world.nowNanos()))
                 .toList();
         if (kept == null || kept.isCompromised || working.isEmpty()) {
             recover(members);
@@ -146,23 +146,6 @@ public final class Runbook {
             commands.dismissAlarm(via);
         }
         return true;
-    }
-
-    /**
-     * Returns whether a majority could vote for the member. A voter with a later configuration does not count, because
-     * it rejects this member's log.
-     */
-    private boolean canBeElected(Node node) {
-        if (!site.hasMajority(node, site.world.nowNanos())) {
-            return false;
-        }
-        Roster own = Objects.requireNonNull(node.serving()).roster();
-        long votes = site.membersOf(node.generation).stream()
-                .flatMap(peer -> Stream.ofNullable(peer.serving()))
-                .filter(voter -> own.voters().contains(voter.self()))
-                .filter(voter -> voter.roster().index() <= own.index())
-                .count();
-        return votes > own.voters().size() / 2;
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.pando.testkit.recovery;
 import dev.pando.Alarm;
 import dev.pando.Peer;
 import dev.pando.RaftOptions;
+import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;
@@ -209,6 +210,23 @@ public final class Site implements FaultTargets, FaultListener {
                         voters.contains(Objects.requireNonNull(peer.serving()).self()))
                 .count();
         return present > voters.size() / 2;
+    }
+
+    /**
+     * Returns whether a majority could vote for the member. A voter with a later configuration does not count, because
+     * it rejects this member's log.
+     */
+    boolean canBeElected(Node node, long sinceNanos) {
+        if (!hasMajority(node, sinceNanos)) {
+            return false;
+        }
+        Roster own = Objects.requireNonNull(node.serving()).roster();
+        long votes = membersOf(node.generation).stream()
+                .flatMap(peer -> Stream.ofNullable(peer.serving()))
+                .filter(voter -> own.voters().contains(voter.self()))
+                .filter(voter -> voter.roster().index() <= own.index())
+                .count();
+        return votes > own.voters().size() / 2;
     }
 
     public boolean isCalmSince(long nanos) {
