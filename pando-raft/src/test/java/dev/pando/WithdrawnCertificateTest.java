@@ -12,8 +12,10 @@ import dev.pando.transport.testing.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -194,16 +196,61 @@ final class WithdrawnCertificateTest {
         Member first = closedLater(options("a").start(ANY_PORT));
         Member second =
                 closedLater(options("b").join(ANY_PORT, List.of(first.self().address())));
-        AccessControl access = ((AccessControlled) first).accessControl();
 
         writePolicy("deny cert:b");
-        // A changed file applies once it has been read twice.
-        access.refresh();
-        access.refresh();
+        reload(first);
 
         assertThatThrownBy(() -> first.log().append(PAYLOAD, Duration.ofSeconds(1)))
                 .isInstanceOf(RaftException.class);
         writePolicy("");
         assertThat(second.log().append(PAYLOAD).index()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rekeyedClientLosesNoCallWhenItsOldSerialIsDenied(boolean isHost) {
+        PandoClient root = connect(startServer(isHost));
+        PandoClient client = isHost ? root.group("g") : root;
+        Listener tail = caughtUpTail(client);
+        String denyOld = "deny serial:" + serialOf("ann");
+        issueClient(CA);
+
+        writePolicy(denyOld);
+        CompletableFuture<Void> applied = CompletableFuture.runAsync(() -> reload(opened.getLast()));
+        List<CompletableFuture<Appended>> appends = new ArrayList<>();
+        while (!applied.isDone()) {
+            appends.add(client.appendAsync(PAYLOAD));
+            client.status();
+        }
+        appends.add(client.appendAsync(PAYLOAD));
+
+        for (CompletableFuture<Appended> append : appends) {
+            assertThat(tail.next().index()).isEqualTo(append.join().index());
+        }
+    }
+
+    @Test
+    void rekeyedMembersKeepCommittingWhenTheirOldSerialsAreDenied() {
+        Member first = closedLater(options("a").start(ANY_PORT));
+        Member second = closedLater(options("b").join(ANY_PORT, List.of(first.self().address())));
+        String denyOld = "deny serial:" + serialOf("a") + "\ndeny serial:" + serialOf("b");
+        CA.memberNamed("CN=a").in(dir, "a", CA);
+        CA.memberNamed("CN=b").in(dir, "b", CA);
+
+        writePolicy(denyOld);
+        reload(first);
+        reload(second);
+
+        assertThat(second.log().append(PAYLOAD).index()).isPositive();
+    }
+
+    private String serialOf(String name) {
+        return TestAuthority.read(dir.resolve(name + ".crt")).getSerialNumber().toString(16);
+    }
+
+    private static void reload(Object server) {
+        AccessControl access = ((AccessControlled) server).accessControl();
+        access.refresh();
+        access.refresh(); // a changed file applies once it has been read twice
     }
 }

@@ -39,6 +39,12 @@ public final class AccessControl {
     private final Set<OpenRequests> holders = Collections.synchronizedSet(new LinkedHashSet<>());
     private final AtomicLong authorizerFailures = new AtomicLong();
 
+    /** The policy that decides on requests. It follows the file's once withdrawn peers are disconnected. */
+    private volatile @Nullable Policy requestPolicy;
+
+    /** Null unless a transport applies the deny list. */
+    private volatile @Nullable DenyListTransport connections;
+
     /** A holder of connections, watches, tails or waits, which outlast the decision that admitted them. */
     @FunctionalInterface
     public interface OpenRequests {
@@ -50,6 +56,7 @@ public final class AccessControl {
         this.file = file;
         this.authorizer = authorizer;
         this.audit = audit;
+        this.requestPolicy = file == null ? null : file.policy();
     }
 
     /** Allows everything, and still audits admin requests. */
@@ -82,7 +89,7 @@ public final class AccessControl {
 
     /** Returns the policy in use, or null without an access file. */
     public @Nullable Policy policy() {
-        return file == null ? null : file.policy();
+        return requestPolicy;
     }
 
     public AuditLog audit() {
@@ -106,6 +113,15 @@ public final class AccessControl {
     public boolean isWithdrawn(Principal principal) {
         Policy policy = policy();
         return policy != null && policy.denies(principal);
+    }
+
+    /** Like {@link #isWithdrawn}, but for connections, to which a new policy applies first. */
+    boolean mustDisconnect(Principal principal) {
+        return file != null && file.policy().denies(principal);
+    }
+
+    void attach(DenyListTransport transport) {
+        connections = transport;
     }
 
     /** Decides without an audit line, to filter a listing or to recheck an open request. */
@@ -239,6 +255,8 @@ public final class AccessControl {
         }
         audit.policyLoaded(file.name(), status());
         if (file.problem().isEmpty()) {
+            disconnectWithdrawnPeers();
+            requestPolicy = file.policy();
             recheckOpenRequests();
             warnOfDenyLines(file);
         } else {
@@ -248,13 +266,26 @@ public final class AccessControl {
         }
     }
 
+    /**
+     * Runs before requests see a new policy, because a denied request is final. A disconnected client retries instead,
+     * and its next handshake shows whether it has a new certificate.
+     */
+    private void disconnectWithdrawnPeers() {
+        DenyListTransport transport = connections;
+        if (transport != null) {
+            recheck(transport::recheck);
+        }
+    }
+
     private void recheckOpenRequests() {
-        for (OpenRequests holder : List.copyOf(holders)) {
-            try {
-                holder.recheck();
-            } catch (RuntimeException e) {
-                LOG.error("Open requests could not be checked against the access policy.", e);
-            }
+        List.copyOf(holders).forEach(AccessControl::recheck);
+    }
+
+    private static void recheck(OpenRequests holder) {
+        try {
+            holder.recheck();
+        } catch (RuntimeException e) {
+            LOG.error("Open requests could not be checked against the access policy.", e);
         }
     }
 }

@@ -35,7 +35,7 @@ public final class DenyListTransport implements Transport {
             return transport;
         }
         DenyListTransport guarded = new DenyListTransport(transport, access);
-        access.register(guarded::recheck);
+        access.attach(guarded);
         return guarded;
     }
 
@@ -59,12 +59,12 @@ public final class DenyListTransport implements Transport {
         transport.close();
     }
 
-    private void recheck() {
+    void recheck() {
         open.forEach((gate, connection) -> gate.closeIfDenied(connection, "stay connected"));
     }
 
     private boolean isDenied(Connection connection) {
-        return connection.principal().filter(access::isWithdrawn).isPresent();
+        return connection.principal().filter(access::mustDisconnect).isPresent();
     }
 
     /** Audits the rejection of a denied peer, and returns the message for that peer. */

@@ -12,6 +12,7 @@ import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
 import dev.pando.transport.internal.Failures;
+import dev.pando.transport.tls.Credentials;
 import dev.pando.transport.tls.TlsErrors;
 import java.io.EOFException;
 import java.io.IOException;
@@ -115,6 +116,11 @@ final class OutgoingConnection {
             if (failure == null) {
                 return;
             }
+            boolean isOutdated = attempt.checkForNewCredentials(failure);
+            if (isOutdated) {
+                queue.addFirst(host);
+                continue;
+            }
             if (attempt.hasMoved || failure.refusal() == Verdict.Code.COPY) {
                 connection.end(failure);
                 return;
@@ -159,6 +165,9 @@ final class OutgoingConnection {
         private boolean hasUsedTurn;
         private boolean hasMoved;
 
+        /** The credentials in use when the TLS handshake began; null until then. */
+        private @Nullable Credentials credentials;
+
         /** Why the peer was not reached, or rejected the handshake. */
         private @Nullable CloseReason failure;
 
@@ -193,6 +202,18 @@ final class OutgoingConnection {
             }
             serve(accepted);
             return null;
+        }
+
+        /**
+         * Returns whether a certificate was rejected, but the TLS files have changed since. Such a rejection must not
+         * fail the calls that were made after the change.
+         */
+        boolean checkForNewCredentials(CloseReason reason) {
+            boolean isRejection = reason.refusal() == Verdict.Code.CERTIFICATE || reason.refusal() == Verdict.Code.DENIED;
+            if (!isRejection || credentials == null) {
+                return false;
+            }
+            return Objects.requireNonNull(context.tls()).reloadAndCompare(credentials);
         }
 
         private NameWatch watch() {
@@ -242,6 +263,7 @@ final class OutgoingConnection {
             InputStream input = socket.getInputStream();
             OutputStream output = socket.getOutputStream();
             if (context.tls() != null) {
+                credentials = context.tls().credentials();
                 tls = context.tls().dial(connection, target, input, output);
                 input = tls.input();
                 output = tls.output();

@@ -64,6 +64,16 @@ final class TlsLayer {
         return streams;
     }
 
+    Credentials credentials() {
+        return files.current();
+    }
+
+    /** Reloads the files, and returns whether other credentials are now in use. May block. */
+    boolean reloadAndCompare(Credentials earlier) {
+        check();
+        return !files.current().equals(earlier);
+    }
+
     /** A server's engine, whose handshake the caller performs, and the credentials that it uses. */
     record ServerHandshake(SSLEngine engine, Credentials used) {}
 

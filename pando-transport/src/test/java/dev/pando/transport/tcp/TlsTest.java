@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -227,5 +229,32 @@ final class TlsTest {
             payload[i] = (byte) (i * 31 + i / 251);
         }
         return payload;
+    }
+
+    @Test
+    void rejectionOfACertificateThatWasReplacedDuringTheHandshakeIsNotReported() throws Exception {
+        Transport.Acceptor replacing = new Transport.Acceptor() {
+            @Override
+            public Optional<Verdict.Refusal> checkPeer(Connection connection) {
+                if (connection.principal().orElseThrow().name().equals("cert:new")) {
+                    return Optional.empty();
+                }
+                CA.clientNamed("CN=new").in(directory, "a", CA);
+                return Optional.of(new Verdict.Refusal(Verdict.Code.DENIED, "Withdrawn."));
+            }
+
+            @Override
+            public Verdict greet(Hello hello) {
+                return acceptor.greet(hello);
+            }
+
+            @Override
+            public ConnectionHandler accepted(Connection connection, Hello hello) {
+                return acceptor.accepted(connection, hello);
+            }
+        };
+        server = transport(serverFiles, "127.0.0.1").listen("127.0.0.1:0", replacing);
+
+        assertThat(tryConnect(CA.clientNamed("CN=old").in(directory, "a", CA), "127.0.0.1", CLIENT)).isNull();
     }
 }
