@@ -6,6 +6,7 @@ import static dev.pando.cli.ExpectedExitCodes.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.access.AccessFile;
+import dev.pando.cli.certs.Pem;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.transport.Principal;
@@ -102,6 +103,20 @@ final class AccessCommandTest {
         assertThat(run("access check %policy %tls-holders/member-localhost admin *"))
                 .isZero();
         assertThat(run("access check %policy %tls")).isEqualTo(USAGE);
+    }
+
+    @Test
+    @Tag("slow")
+    void checkFailsIfADenyLineNamesACertificateAuthority() throws IOException {
+        assertThat(run("certs localhost --out %tls")).isZero();
+        Path ca = folder.resolve("tls/ca.crt");
+        write("chain", Files.readString(folder.resolve("tls/client-admin.crt")), Files.readString(ca));
+        write("policy", "deny serial:" + Pem.certificates(ca).get(0).getSerialNumber().toString(16));
+
+        for (String file : List.of("%tls/ca.crt", "%chain")) {
+            assertThat(run("access check %policy " + file)).isEqualTo(FAILED);
+            assertThat(cli.err()).contains("does not withdraw the certificates that it has issued");
+        }
     }
 
     @Test

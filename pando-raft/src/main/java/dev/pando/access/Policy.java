@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Policy implements Authorizer {
     static final String SERIAL_PREFIX = "serial:";
+    static final String OF_HOLDER = " of ";
 
     private static final int HASH_DIGITS = 12;
     private static final int MAX_CACHED_DECISIONS = 8_192;
@@ -38,25 +40,33 @@ public final class Policy implements Authorizer {
     private final boolean isEnforced;
     private final boolean auditsWrites;
     private final String hash;
+    private final Remarks remarks;
 
     /** Makes the cost of a request independent of the number of grants that its caller has. */
     private final Map<CacheKey, Boolean> decisions = new ConcurrentHashMap<>();
 
     private record CacheKey(String principal, Permission needed) {}
 
-    /** @param denied principals' names, and serial numbers after {@link #SERIAL_PREFIX} */
+    /** What the parser has noticed about valid lines: likely mistakes, and facts that are probably intended. */
+    record Remarks(List<String> warnings, List<String> notes) {}
+
+    /**
+     * @param denied principals' names, and serial numbers after {@link #SERIAL_PREFIX}. {@link #OF_HOLDER} and a name
+     *     may follow a serial number
+     */
     Policy(
             List<Grant> grants,
             Map<String, String> tokenNamesByDigest,
             Set<String> denied,
             boolean isEnforced,
-            boolean auditsWrites) {
+            boolean auditsWrites, Remarks remarks) {
         this.grants = List.copyOf(grants);
         this.grantsByPrincipal = grants.stream().collect(Collectors.groupingBy(Grant::principal));
         this.tokenNamesByDigest = Map.copyOf(tokenNamesByDigest);
         this.denied = Set.copyOf(denied);
         this.isEnforced = isEnforced;
         this.auditsWrites = auditsWrites;
+        this.remarks = remarks;
         this.hash = computeHash();
     }
 
@@ -118,18 +128,40 @@ public final class Policy implements Authorizer {
 
     /** Returns whether the deny list has the principal's name or serial number. */
     public boolean denies(Principal principal) {
-        return !denied.isEmpty()
-                && (denied.contains(principal.name()) || denied.contains(SERIAL_PREFIX + principal.serial()));
+        if (denied.isEmpty()) {
+            return false;
+        }
+        String serial = SERIAL_PREFIX + principal.serial();
+        return denied.contains(principal.name()) || denied.contains(serial) || denied.contains(serial + OF_HOLDER + principal.name());
     }
 
-    /** Returns a warning for each denied name that has no grant, because a mistyped name withdraws nothing. */
+    public boolean deniesSerials() {
+        return denied.stream().anyMatch(entry -> entry.startsWith(SERIAL_PREFIX));
+    }
+
+    /** Returns a warning for each deny statement that may withdraw less or more than intended, such as a mistyped name. */
     public List<String> denyWarnings() {
-        return denied.stream()
-                .filter(name -> !name.startsWith(SERIAL_PREFIX) && !grantsByPrincipal.containsKey(name))
+        Stream<String> ofNames = denied.stream()
+                .map(Policy::nameIn)
+                .filter(name -> !name.isEmpty() && !grantsByPrincipal.containsKey(name))
+                .distinct()
                 .sorted()
                 .map(name -> "A deny line names " + name + ", which has no grant. Unless it is a member, check the"
-                        + " spelling.")
-                .toList();
+                        + " spelling.");
+        return Stream.concat(ofNames, remarks.warnings().stream()).toList();
+    }
+
+    /** Returns the principal's name in an entry of the deny list; empty if the entry is only a serial number. */
+    private static String nameIn(String entry) {
+        if (!entry.startsWith(SERIAL_PREFIX)) {
+            return entry;
+        }
+        int separator = entry.indexOf(OF_HOLDER);
+        return separator < 0 ? "" : entry.substring(separator + OF_HOLDER.length());
+    }
+
+    public List<String> notes() {
+        return remarks.notes();
     }
 
     /** Returns the principal names of the tokens. */

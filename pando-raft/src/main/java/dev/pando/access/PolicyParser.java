@@ -32,9 +32,17 @@ public final class PolicyParser {
     private static final Pattern DIGEST = Pattern.compile("sha256:([0-9a-f]{64})");
 
     /**
-     * Accepts a serial number as tools print it: {@code serial:1a2b}, {@code serial=1a2b} or {@code serial:0x1a:2b}.
+     * Accepts a serial number as tools print it: {@code serial=1a2b}, {@code serial:0x1a:2b}, {@code serial number:
+     * 1a2b} or {@code serial:6699 (0x1a2b)}.
      */
-    private static final Pattern SERIAL = Pattern.compile("serial[:=](?:serial=)?(?:0x)?(-?[0-9a-f][0-9a-f:]{0,127})");
+    private static final Pattern SERIAL = Pattern.compile("(?:serial(?: number)?[:=] ?){1,2}"
+            + "(?:[0-9]+ \\((?=0x.*\\)))?(?:0x)?(-?[0-9a-f]{1,128}(?::[0-9a-f]{2,128}){0,64}):?\\)?");
+
+    /** A shorter serial number probably comes from a counter, so that another issuer may use it too. */
+    private static final int RANDOM_SERIAL_BITS = 32;
+
+    /** A random hexadecimal number of this length almost always contains a letter. */
+    private static final Pattern LONG_DECIMAL = Pattern.compile("[0-9]{18,}");
 
     private static final Pattern GROUP_PATTERN = Pattern.compile("[A-Za-z0-9*][A-Za-z0-9._*-]*");
     private static final Set<String> EMPTY_TOKEN_DIGESTS = Set.of(Policy.sha256(""), Policy.sha256("\n"));
@@ -42,6 +50,8 @@ public final class PolicyParser {
     private final List<Grant> grants = new ArrayList<>();
     private final Map<String, String> tokenNamesByDigest = new HashMap<>();
     private final Set<String> denied = new HashSet<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
 
     /** Null until a {@code mode} line is found. */
     private @Nullable String mode;
@@ -71,14 +81,17 @@ public final class PolicyParser {
                     "The access file " + source + " has no statements. To deny every client, write 'mode enforce'.");
         }
         boolean isEnforced = !"audit".equals(parser.mode);
-        return new Policy(parser.grants, parser.tokenNamesByDigest, parser.denied, isEnforced, parser.auditsWrites);
+        Policy.Remarks remarks = new Policy.Remarks(List.copyOf(parser.warnings), List.copyOf(parser.notes));
+        return new Policy(parser.grants, parser.tokenNamesByDigest, parser.denied, isEnforced, parser.auditsWrites, remarks);
     }
 
     private void parseLine(int number, String line) {
         require(line.length() <= MAX_LINE_LENGTH, "A line may have at most 4,096 characters.");
         // A crash can leave zeros in place of the file's end. A comment must not hide the loss of later deny lines.
         require(line.indexOf(0) < 0, "The line contains the invisible character U+0000. The file may be corrupt.");
-        List<String> words = PolicyWords.split(line);
+        PolicyWords.Line parts = PolicyWords.split(line);
+        checkComment(number, parts.comment());
+        List<String> words = parts.words();
         if (words.isEmpty()) {
             return;
         }
@@ -86,13 +99,27 @@ public final class PolicyParser {
         switch (lowerCase(words.get(0))) {
             case "grant" -> parseGrant(number, words);
             case "token" -> parseToken(words);
-            case "deny" -> parseDeny(words);
+            case "deny" -> parseDeny(number, words);
             case "mode" -> parseMode(words);
             case "audit" -> parseAudit(words);
             default ->
                 throw new IllegalArgumentException(
                         "A line must start with grant, token, deny, mode or audit, or with # for a comment.");
         }
+    }
+
+    private void checkComment(int number, String comment) {
+        CommentedDeny found = CommentedDeny.in(comment);
+        require(found != CommentedDeny.JOINED, "A deny statement is joined to the end of a comment. Put it on a line of its own.");
+        if (found == CommentedDeny.AFTER_TEXT) {
+            warn(number, "A deny statement in a comment has no effect. If it should apply, put it on a line of its own.");
+        } else if (found == CommentedDeny.DISABLED) {
+            notes.add("Line " + number + ": A deny statement is commented out.");
+        }
+    }
+
+    private void warn(int number, String message) {
+        warnings.add("Line " + number + ": " + message);
     }
 
     private void parseGrant(int number, List<String> words) {
@@ -126,21 +153,41 @@ public final class PolicyParser {
                 "An earlier line gives the same token another name. Generate one token for each name.");
     }
 
-    private void parseDeny(List<String> words) {
+    private void parseDeny(int number, List<String> words) {
+        if (words.size() > 1 && lowerCase(words.get(1)).startsWith("serial")) {
+            parseDeniedSerial(number, words.subList(1, words.size()));
+            return;
+        }
         require(
                 words.size() == 2,
                 "Write 'deny PRINCIPAL' or 'deny serial:HEX'. A deny line withdraws the whole credential, so it takes no role or group.");
-        String word = lowerCase(words.get(1));
-        if (!word.startsWith("serial")) {
-            denied.add(principalName(words.get(1)));
-            return;
-        }
-        Matcher matcher = SERIAL.matcher(word);
+        denied.add(principalName(words.get(1)));
+    }
+
+    /** Parses a serial number, which {@code of PRINCIPAL} may follow. */
+    private void parseDeniedSerial(int number, List<String> words) {
+        int count = words.size();
+        boolean hasHolder = count > 2 && words.get(count - 2).equalsIgnoreCase("of");
+        List<String> serialWords = hasHolder ? words.subList(0, count - 2) : words;
+        Matcher matcher = SERIAL.matcher(lowerCase(String.join(" ", serialWords)));
         require(
                 matcher.matches(),
-                "A serial number is hexadecimal, as `openssl x509 -noout -serial -in FILE` prints it.");
+                "Write 'deny serial:HEX' or 'deny serial:HEX of PRINCIPAL', with one hexadecimal serial number, as `openssl x509 -noout -serial -in FILE` prints it.");
         BigInteger serial = new BigInteger(matcher.group(1).replace(":", ""), 16);
-        denied.add(Policy.SERIAL_PREFIX + serial.toString(16));
+        String entry = Policy.SERIAL_PREFIX + serial.toString(16);
+        if (LONG_DECIMAL.matcher(matcher.group(1)).matches()) {
+            warn(number, "The serial number looks decimal, but is read as hexadecimal.");
+        }
+        if (hasHolder) {
+            String holder = principalName(words.get(count - 1));
+            require(holder.startsWith(CERT_PREFIX) || holder.startsWith(SPIFFE_PREFIX), "Only a certificate has a serial number. After 'of', write cert:NAME or a SPIFFE id.");
+            denied.add(entry + Policy.OF_HOLDER + holder);
+            return;
+        }
+        denied.add(entry);
+        if (serial.bitLength() < RANDOM_SERIAL_BITS) {
+            warn(number, "This withdraws the certificate with that hexadecimal serial number from every issuer, even a member's. To withdraw one holder's, write 'deny serial:HEX of PRINCIPAL'.");
+        }
     }
 
     private void parseMode(List<String> words) {

@@ -2,27 +2,21 @@ package dev.pando.access;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Splits a line of an access file into words. Stateless. */
 final class PolicyWords {
-    /**
-     * Finds a {@code deny} statement that is joined to a comment, as in {@code # old keysdeny cert:ann}. That happens
-     * if {@code echo >>} appends to a file without a final line break, and the statement would silently have no effect.
-     */
-    private static final Pattern APPENDED_DENY =
-            Pattern.compile("[\\p{L}\\p{N}.)]deny\\s+\"?(cert:|token:|spiffe:|serial[:=])");
+    /** @param comment the rest of the line from its {@code #}; empty if there is none */
+    record Line(List<String> words, String comment) {}
 
     private PolicyWords() {}
 
     /**
-     * Returns the words before the comment, which starts at a {@code #} that begins a word. Double quotes keep spaces
+     * Returns the words and the comment, which starts at a {@code #} that begins a word. Double quotes keep spaces
      * in a word, and two double quotes between them are one literal quote.
      *
-     * @throws IllegalArgumentException if a quote is not closed, a word has a character that cannot be seen, or a
-     *     {@code deny} line is joined to the comment
+     * @throws IllegalArgumentException if a quote is not closed, or a word has a character that cannot be seen
      */
-    static List<String> split(String line) {
+    static Line split(String line) {
         List<String> words = new ArrayList<>();
         int position = skipSpaces(line, 0);
         while (position < line.length() && line.charAt(position) != '#') {
@@ -30,11 +24,7 @@ final class PolicyWords {
             words.add(unquote(line.substring(position, end)));
             position = skipSpaces(line, end);
         }
-        if (APPENDED_DENY.matcher(line.substring(position)).find()) {
-            throw new IllegalArgumentException(
-                    "A deny statement is joined to the end of a comment. Put it on a line of its own.");
-        }
-        return words;
+        return new Line(words, line.substring(position));
     }
 
     private static int skipSpaces(String line, int start) {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.transport.Principal;
 import java.nio.charset.Charset;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,7 +83,7 @@ final class PolicyParserTest {
                 "serial:01AB",
                 "serial=01AB",
                 "serial:01:ab",
-                "serial:0x1AB",
+                "serial:0x1AB", "serial: 01AB", "Serial number: 1ab", "serial:427 (0x1ab)", "serial:serial=01AB",
                 "cert:\"A \"\"B\"\" #1\""
             })
     void denyAcceptsTheSpellingsThatToolsPrint(String word) throws Exception {
@@ -128,7 +129,7 @@ final class PolicyParserTest {
                 "deny cert:a\u200b",
                 "deny cert:CN=a",
                 "deny cert:'a'",
-                "deny serial:xyz",
+                "deny serial:xyz", "deny serial:01 02", "deny serial:1:a:b", "deny serial:1 cert:a", "deny serial:1 of", "deny serial:1 of token:a", "deny serial:1deny serial:2",
                 "deny \"cert:a",
                 "mode audit",
                 "mode off",
@@ -146,5 +147,40 @@ final class PolicyParserTest {
     void emptyOrOversizedFileIsRejected() {
         assertThatThrownBy(() -> parse("# nothing\n")).hasMessageContaining("no statements");
         assertThatThrownBy(() -> parse("\n".repeat(PolicyParser.MAX_BYTES + 1))).hasMessageContaining("4 MiB");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"# end", "# Withdrawn:", "# ----", "########", "# \"old\"", "# 'old'", "# why?", "# \u7d42\u3002", "# end\ufeff", "# deny cert:a", "audit writes # all!"})
+    void denyAppendedToACommentIsAMistake(String comment) {
+        List<String> statements = List.of("deny cert:b", "DENY\tCert:b ", "deny\u00a0\"cert:B c\"", "deny cert:\"B c\" # left", "deny anonymous", "deny token:b", "deny spiffe://a/b", "deny serial=0A", "deny Serial number: a of cert:b");
+        for (String statement : statements) {
+            assertThatThrownBy(() -> parse("mode enforce\n" + comment + statement), "%s", statement).hasMessageContaining("joined");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"deny cert:a|0|1", "' deny cert:a # returned'|0|1", "'#deny cert:a'|0|1", "Withdrawn: deny cert:a|1|0", "Write `deny cert:NAME`|0|0", "Write \"deny cert:NAME\"|0|0", "Leavers (deny serial:HEX)|0|0", "We deny anonymous callers|0|0", "grant/deny cert:NAME lines follow|0|0", "deny list|0|0"})
+    void otherCommentsAreAcceptedAndWholeStatementsInThemReported(String comment, int warnings, int notes) throws Exception {
+        Policy policy = parse("mode enforce\n#" + comment);
+
+        assertThat(policy.hash()).isEqualTo(parse("mode enforce").hash());
+        assertThat(policy.denyWarnings()).hasSize(warnings);
+        assertThat(policy.notes()).hasSize(notes);
+    }
+
+    @Test
+    void serialOfOneHolderSparesTheSameSerialFromAnotherIssuer() throws Exception {
+        Policy policy = parse("grant cert:team read *\ndeny serial:02 of cert:team");
+
+        assertThat(policy.denies(new Principal("cert:team", "2", false))).isTrue();
+        assertThat(policy.denies(new Principal("cert:team", "3", false))).isFalse();
+        assertThat(policy.denies(new Principal("cert:member", "2", true))).isFalse();
+        assertThat(policy.denyWarnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"02,every issuer", "02 of cert:typo,has no grant", "12345678901234567890,looks decimal"})
+    void doubtfulSerialGetsAWarning(String serial, String warning) throws Exception {
+        assertThat(parse("deny serial:" + serial).denyWarnings()).singleElement().asString().contains(warning);
     }
 }

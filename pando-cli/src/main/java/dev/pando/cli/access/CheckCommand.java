@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
         name = "check",
         description = {
             "Checks an access file, and prints its hash and any likely mistakes. Exits with 1 if a server would reject"
-                    + " the file. With a principal, also lists its grants. With a role and a resource, exits with 12"
+                    + " the file, or if a deny line names a certificate authority in the given certificate file."
+ + " With a principal, also lists its grants. With a role and a resource, exits with 12"
                     + " unless the principal has that role, even if the file has `mode audit`.",
             "With --json: one object with hash, mode and warnings. A principal adds principal, serial, member, withdrawn"
                     + " and grants, each with line, role and resource. A role adds granted."
@@ -76,7 +77,7 @@ final class CheckCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Permission needed = permission();
         Policy policy = readPolicy();
-        Rights rights = principal == null ? null : new Rights(policy, PrincipalArgument.parse(principal));
+        Rights rights = principal == null ? null : new Rights(policy, PrincipalArgument.parse(principal, policy));
         if (json) {
             environment.println(Json.line(toJson(policy, rights, needed)));
         } else {
@@ -115,6 +116,7 @@ final class CheckCommand implements Callable<Integer> {
         List<String> lines = new ArrayList<>();
         lines.add("valid: mode " + modeOf(policy) + ", hash " + policy.hash());
         PolicyWarnings.of(policy).forEach(warning -> lines.add("warning: " + warning));
+        policy.notes().forEach(note -> lines.add("note: " + note));
         if (policy.grants().stream().anyMatch(grant -> !grant.groupPattern().equals(Authorizer.ALL))) {
             lines.add("note: Grants that name groups apply only on hosts. For a map or another state machine of a"
                     + " single cluster, write */NAME.");

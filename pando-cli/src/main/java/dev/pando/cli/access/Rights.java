@@ -46,6 +46,10 @@ record Rights(Policy policy, Principal principal) {
         List<String> lines = new ArrayList<>();
         lines.add(holder + (grants.isEmpty() ? " has no grants" : " has these grants:"));
         grants.forEach(grant -> lines.add("  line " + grant.line() + ": " + grant.role() + " " + resourceOf(grant)));
+        boolean isCertificate = principal.name().matches("(cert|spiffe):.*");
+        if (isCertificate && principal.serial().isEmpty() && policy.deniesSerials()) {
+            lines.add("note: The file also denies serial numbers. To check those, give the certificate's file.");
+        }
         return lines;
     }
 
