@@ -17,6 +17,7 @@ import org.eclipse.jetty.server.SslConnectionFactory;
 public final class CountingTlsFactory extends SslConnectionFactory {
     public CountingTlsFactory(ReloadingTlsContext certificates, String protocol) {
         super(certificates, protocol);
+        addBean(new RejectedCertificateLog());
     }
 
     @Override

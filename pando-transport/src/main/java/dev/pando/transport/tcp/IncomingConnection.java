@@ -12,7 +12,6 @@ import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
 import dev.pando.transport.internal.Failures;
 import dev.pando.transport.tcp.RateLimitedLog.Topic;
-import dev.pando.transport.tls.TlsErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -226,7 +225,8 @@ final class IncomingConnection implements HandshakeSlots.Pending {
                 tlsHandshake = null;
             }
         } catch (SSLException e) {
-            log.info(Topic.UNTRUSTED, remoteAddress + " failed the TLS handshake: " + TlsErrors.describe(e) + ".");
+            String reason = Objects.requireNonNull(context.tls()).credentials().explain(e, /* isServer= */ true);
+            log.info(Topic.UNTRUSTED, remoteAddress + " failed the TLS handshake: " + reason);
             closeAfterResponse(); // lets the peer read the TLS alert
             return;
         }

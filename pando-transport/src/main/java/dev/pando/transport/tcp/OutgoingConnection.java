@@ -13,7 +13,6 @@ import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
 import dev.pando.transport.internal.Failures;
 import dev.pando.transport.tls.Credentials;
-import dev.pando.transport.tls.TlsErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -247,9 +246,9 @@ final class OutgoingConnection {
                         CloseReason.Kind.PROTOCOL,
                         "The server at " + address + " is not a Pando member. " + e.getMessage());
             } catch (SSLException e) {
-                failure = tlsFailure(TlsErrors.describe(e));
+                failure = tlsFailure(Objects.requireNonNull(context.tls()).credentials().explain(e, /* isServer= */ false));
             } catch (TlsStreams.PlainTextException e) {
-                failure = tlsFailure(e.getMessage());
+                failure = tlsFailure(e.getMessage() + ".");
             } catch (IOException e) {
                 failure = connection.lossReason(e);
             } finally {
@@ -339,9 +338,8 @@ final class OutgoingConnection {
         }
     }
 
-    private CloseReason tlsFailure(@Nullable String cause) {
-        String hint = context.tls() == null ? "" : context.tls().ownExpiryHint();
-        String reason = "The TLS handshake with " + address + " failed: " + cause + "." + hint;
+    private CloseReason tlsFailure(String explanation) {
+        String reason = "The TLS handshake with " + address + " failed: " + explanation;
         return CloseReason.refused(new Verdict.Refusal(Verdict.Code.CERTIFICATE, reason));
     }
 

@@ -143,12 +143,6 @@ final class TlsLayer {
         return peer;
     }
 
-    /** Returns a sentence to append to a failed handshake's reason if this side's certificate has expired. */
-    String ownExpiryHint() {
-        ChainExpiry own = files.current().ownExpiry();
-        return own != null && own.hasPassed() ? " This side's " + own.describe() + "; renew it." : "";
-    }
-
     void unregister(TcpConnection connection) {
         peers.remove(connection);
     }

@@ -3,11 +3,12 @@ package dev.pando.transport.tls;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * The time at which a peer's certificate chain expires. TLS checks certificates only during the handshake, but a
+ * The time at which a certificate chain expires. TLS checks certificates only during the handshake, but a
  * connection can outlast them, so the transport closes it after this time.
  *
  * @param subject the subject of the certificate that expires first
@@ -37,7 +38,12 @@ public record ChainExpiry(String subject, long epochMs) {
                 earliest.getSubjectX500Principal().toString(), endOf(earliest).toEpochMilli());
     }
 
-    private static Instant endOf(X509Certificate certificate) {
+    /** Returns the expiry of this side's chain, including its CA. Java ignores a root's dates, but curl does not. */
+    static ChainExpiry ofOwn(X509Certificate[] chain, List<X509Certificate> trusted) {
+        return of(Issuers.pathOf(chain, trusted).toArray(Certificate[]::new), Instant.MIN);
+    }
+
+    static Instant endOf(X509Certificate certificate) {
         return certificate.getNotAfter().toInstant();
     }
 
@@ -47,6 +53,6 @@ public record ChainExpiry(String subject, long epochMs) {
 
     /** Returns a clause for messages, to follow words such as "the peer's". */
     public String describe() {
-        return "certificate for '" + subject + "' expired on " + Instant.ofEpochMilli(epochMs);
+        return "certificate for '" + subject + (hasPassed() ? "' expired on " : "' expires on ") + Instant.ofEpochMilli(epochMs);
     }
 }

@@ -51,6 +51,11 @@ final class ContextCredentials extends Credentials {
     }
 
     @Override
+    String diagnoseOwn(boolean isServer) {
+        return "";
+    }
+
+    @Override
     public String toString() {
         return "the SSLContext";
     }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class CredentialFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialFiles.class);
 
-    /** How long before the certificate expires a warning is logged. */
+    /** How long before a certificate of the chain expires a warning is logged. */
     private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
 
     private final TlsOptions options;
@@ -112,9 +112,10 @@ public final class CredentialFiles {
 
     private void warnOfExpiry() {
         Credentials now = current;
-        if (!now.equals(expiring) && now.expiresWithin(EXPIRY_WARNING)) {
+        ChainExpiry expiry = now.ownExpiry();
+        if (expiry != null && !now.equals(expiring) && now.expiresWithin(EXPIRY_WARNING)) {
             expiring = now;
-            LOG.warn("TLS certificate expires soon; all connections will fail unless it is renewed. In use: {}.", now);
+            LOG.warn("TLS certificate expires soon: the {}. Renew it, or connections will fail. In use: {}.", expiry.describe(), now);
         }
     }
 

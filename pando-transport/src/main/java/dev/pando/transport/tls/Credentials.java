@@ -2,6 +2,7 @@ package dev.pando.transport.tls;
 
 import dev.pando.transport.TlsOptions;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import javax.net.ssl.SSLContext;
@@ -53,6 +54,23 @@ public abstract sealed class Credentials permits FileCredentials, ContextCredent
     }
 
     abstract boolean expiresWithin(Duration time);
+
+    /** Returns this side's certificate, or null if only the application's key manager knows it. */
+    public @Nullable X509Certificate ownCertificate() {
+        return null;
+    }
+
+    /**
+     * Explains a failed handshake, in a text that follows a colon and ends with a period. The JDK sends the same alert
+     * for nearly every fault in a certificate, so the rejected side examines its own.
+     */
+    public final String explain(SSLException failure, boolean isServer) {
+        String diagnosis = TlsErrors.isCertificateAlert(failure) ? diagnoseOwn(isServer) : "";
+        return TlsErrors.describe(failure) + "." + diagnosis;
+    }
+
+    /** Returns a space and a sentence on this side's certificate; empty if the certificate is unknown. */
+    abstract String diagnoseOwn(boolean isServer);
 
     /** Returns a client engine for the member at that host. */
     public final SSLEngine dial(String host) {
@@ -112,7 +130,7 @@ public abstract sealed class Credentials permits FileCredentials, ContextCredent
         } catch (SSLException e) {
             throw new UnusableFileException(
                     "Other members would not trust this member at " + ownHost + " with " + source + ": "
-                            + TlsErrors.describe(e) + ".",
+                            + TlsErrors.describe(e).replace("the peer's certificate", "its certificate") + ".",
                     e);
         }
     }

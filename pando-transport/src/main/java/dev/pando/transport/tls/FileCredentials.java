@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -27,7 +28,7 @@ final class FileCredentials extends Credentials {
         this.key = key;
         this.trust = new PeerTrust(trustFile, trusted, roles());
         this.authorities = trusted.size();
-        this.ownExpiry = ChainExpiry.of(key.getCertificateChain(""), Instant.now());
+        this.ownExpiry = ChainExpiry.ofOwn(key.getCertificateChain(""), trusted);
     }
 
     /**
@@ -39,15 +40,16 @@ final class FileCredentials extends Credentials {
         SingleKeyManager key = files.ownKey();
         List<X509Certificate> trusted = files.trusted();
         X509Certificate own = key.certificate();
+        Optional<String> fault = ChainFaults.ofDates(own);
+        if (fault.isPresent()) {
+            throw new UnusableFileException("The certificate in " + files.certificateFile() + " " + fault.get() + ".");
+        }
         try {
-            own.checkValidity();
             return new FileCredentials(
                     adoptsOwnId ? PeerRoles.withOwnId(options, own) : options, key, files.authoritiesFile(), trusted);
         } catch (GeneralSecurityException e) {
             throw new UnusableFileException(
-                    "The certificate in " + files.certificateFile() + " can't be used: " + Failures.messageOf(e)
-                            + ". It is valid from " + own.getNotBefore().toInstant() + " to "
-                            + own.getNotAfter().toInstant() + ".",
+                    "The certificate in " + files.certificateFile() + " can't be used: " + Failures.messageOf(e) + ".",
                     e);
         }
     }
@@ -84,7 +86,17 @@ final class FileCredentials extends Credentials {
 
     @Override
     boolean expiresWithin(Duration time) {
-        return Instant.now().plus(time).isAfter(key.certificate().getNotAfter().toInstant());
+        return Instant.now().plus(time).isAfter(Instant.ofEpochMilli(ownExpiry.epochMs()));
+    }
+
+    @Override
+    public X509Certificate ownCertificate() {
+        return key.certificate();
+    }
+
+    @Override
+    String diagnoseOwn(boolean isServer) {
+        return " " + trust.diagnoseOwn(key.getCertificateChain(""), isServer);
     }
 
     /** Describes the credentials for log messages. */

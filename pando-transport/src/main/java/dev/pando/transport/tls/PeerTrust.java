@@ -6,8 +6,6 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -23,13 +21,13 @@ final class PeerTrust extends X509ExtendedTrustManager {
     /** The JDK's name for the TLS 1.3 key exchange, which does not depend on the certificate. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
-    private final String file;
+    private final ChainFaults faults;
     private final PeerRoles roles;
     private final X509ExtendedTrustManager pkix;
 
     /** @param file the file that the CA certificates came from, for messages */
     PeerTrust(String file, List<X509Certificate> authorities, PeerRoles roles) throws GeneralSecurityException {
-        this.file = file;
+        this.faults = new ChainFaults(file, authorities);
         this.roles = roles;
         this.pkix = pkix(authorities);
     }
@@ -60,7 +58,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             pkix.checkClientTrusted(chain, exchange, engine);
         } catch (CertificateException e) {
-            throw describe(chain, e);
+            throw describe(chain, /* isOfServer= */ false, e);
         }
     }
 
@@ -71,7 +69,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
             pkix.checkServerTrusted(chain, exchange, engine);
         } catch (CertificateException e) {
             String expected = engine.getPeerHost(); // null if the SPIFFE id suffices
-            throw expected != null && isTrusted(chain) ? roles.nameMismatch(chain[0], expected) : describe(chain, e);
+            throw expected != null && isTrusted(chain) ? roles.nameMismatch(chain[0], expected) : describe(chain, /* isOfServer= */ true, e);
         }
         roles.checkMember(chain[0]);
     }
@@ -85,24 +83,17 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private CertificateException describe(X509Certificate[] chain, CertificateException e) {
-        X509Certificate first = chain[0];
-        try {
-            first.checkValidity();
-        } catch (CertificateExpiredException expired) {
-            return new CertificateException(
-                    "the peer's certificate expired on " + first.getNotAfter().toInstant(), e);
-        } catch (CertificateNotYetValidException early) {
-            return new CertificateException(
-                    "the peer's certificate is not valid until "
-                            + first.getNotBefore().toInstant() + "; check the clocks of both hosts",
-                    e);
-        }
-        return new CertificateException(
-                "the peer's certificate, for " + PeerNames.of(first) + " and issued by '"
-                        + first.getIssuerX500Principal() + "', is not signed by a certificate authority in " + file
-                        + ", or is not valid for this use (" + Failures.messageOf(e) + ")",
-                e);
+    private CertificateException describe(X509Certificate[] chain, boolean isOfServer, CertificateException e) {
+        String fault = faults.find(chain, isOfServer).orElse("is invalid (" + Failures.messageOf(e) + ")");
+        return new CertificateException("the peer's certificate for " + PeerNames.of(chain[0]) + " " + fault, e);
+    }
+
+    /** Returns a sentence on why a peer may have rejected this side's chain, assuming that it trusts the same CAs. */
+    String diagnoseOwn(X509Certificate[] chain, boolean isServer) {
+        String doubt = "passes this side's checks; the peer may not trust its issuer '" + chain[0].getIssuerX500Principal()
+                + (isServer ? "', or may expect another name" : "', or its clock may differ");
+        return "This side's certificate for '" + chain[0].getSubjectX500Principal() + "' "
+                + faults.find(chain, isServer).orElse(doubt) + ".";
     }
 
     /**

@@ -13,7 +13,18 @@ public final class TlsErrors {
 
     /** Returns the reason as a clause to follow a colon, without a final period. */
     public static String describe(SSLException failure) {
-        return reason(failure) + RuntimeAlgorithms.hint();
+        // The reason may quote names that an unauthenticated peer has chosen.
+        return reason(failure).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?") + RuntimeAlgorithms.hint();
+    }
+
+    /** Returns whether the peer has rejected this side's certificate. */
+    static boolean isCertificateAlert(SSLException failure) {
+        return Failures.messageOf(failure).matches(".*" + ALERT + "(\\w*certificate\\w*|unknown_ca)");
+    }
+
+    /** Returns whether either side has rejected the other's certificate. */
+    public static boolean concernsCertificate(SSLException failure) {
+        return isCertificateAlert(failure) || failure.getCause() instanceof CertificateException;
     }
 
     private static String reason(SSLException failure) {

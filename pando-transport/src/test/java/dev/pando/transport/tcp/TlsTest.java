@@ -108,6 +108,11 @@ final class TlsTest {
         assertThat(acceptor.hellos()).isEmpty();
     }
 
+    @Test
+    void rejectedClientLearnsWhatIsWrongWithItsCertificate() throws InterruptedException {
+        assertRejected(tryConnect(NEXT_CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT), "the issuer 'CN=next authority' is unknown");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClientsCertificateDoesNotLetItActAsAMember(boolean asJoiner) throws InterruptedException {

@@ -3,6 +3,7 @@ package dev.pando.transport.testing;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
@@ -30,6 +31,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -60,8 +62,13 @@ public final class TestAuthority {
     }
 
     public TestAuthority(String name) {
+        this(name, Instant.now());
+    }
+
+    /** @param midlife the middle of the CA certificate's validity */
+    public TestAuthority(String name, Instant midlife) {
         this.name = name;
-        this.certificate = pem(certificate(keys, name, Instant.now(), new BasicConstraints(true)));
+        this.certificate = pem(certificate(keys, name, midlife, new BasicConstraints(true)));
     }
 
     /** Returns the CA certificate as PEM. */
@@ -97,6 +104,19 @@ public final class TestAuthority {
         String link = pem(certificate(intermediate.keys, intermediate.name, midlife, new BasicConstraints(true)));
         Issued leaf = intermediate.member();
         return new Issued(leaf.certificate() + link, leaf.key(), leaf.keys());
+    }
+
+    /** Issues a certificate without alternative names that has an extension, such as a key usage. */
+    public Issued clientWith(Extension extension) {
+        Issued plain = clientNamed("CN=testpeer");
+        try (PEMParser parser = new PEMParser(new StringReader(plain.certificate()))) {
+            X509CertificateHolder extended = new X509v3CertificateBuilder((X509CertificateHolder) parser.readObject())
+                    .addExtension(extension)
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()));
+            return new Issued(pem(extended), plain.key(), plain.keys());
+        } catch (IOException | OperatorCreationException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Issues a client certificate. */
