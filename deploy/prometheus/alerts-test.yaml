@@ -810,3 +810,32 @@ tests:
           - exp_labels: {job: a, address: a1, severity: warning}
             exp_annotations:
               summary: "Host a1 keeps receiving requests without a grant. Its audit log names the callers."
+
+  - name: certificates that expire
+    interval: 1m
+    input_series:
+      - series: 'pando_access_certificate_expiry_seconds{member="soon"}'
+        values: 518400x10
+      - series: 'pando_access_certificate_expiry_seconds{member="later"}'
+        values: 691200x10
+      - series: 'pando_access_certificate_expiry_seconds{member="plaintext"}'
+        values: 0x10
+      - series: 'pando_host_access_certificate_expiry_seconds{address="soon"}'
+        values: 518400x10
+      - series: 'pando_host_access_certificate_expiry_seconds{address="later"}'
+        values: 691200x10
+      - series: 'pando_host_access_certificate_expiry_seconds{address="plaintext"}'
+        values: 0x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CertificateExpiring
+        exp_alerts:
+          - exp_labels: {member: soon, severity: warning}
+            exp_annotations:
+              summary: "A certificate in the chain of member soon expires within a week, or has expired. The member's log names it."
+      - eval_time: 9m
+        alertname: HostCertificateExpiring
+        exp_alerts:
+          - exp_labels: {address: soon, severity: warning}
+            exp_annotations:
+              summary: "A certificate in the chain of host soon expires within a week, or has expired. The host's log names it."

@@ -324,6 +324,13 @@ groups:
         annotations:
           summary: "Member {{ $labels.member }} keeps its previous policy and cannot restart. Run `pando access check` on its access file."
 
+      - alert: CertificateExpiring
+        expr: (pando_access_certificate_expiry_seconds > 0) - time() < 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate in the chain of member {{ $labels.member }} expires within a week, or has expired. The member's log names it."
+
       - alert: AccessDenials
         expr: rate(pando_access_denials_total[5m]) > 0
         for: 15m
@@ -347,6 +354,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Host {{ $labels.address }} keeps its previous policy and cannot restart. Run `pando access check` on its access file."
+
+      - alert: HostCertificateExpiring
+        expr: (pando_host_access_certificate_expiry_seconds > 0) - time() < 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate in the chain of host {{ $labels.address }} expires within a week, or has expired. The host's log names it."
 
       - alert: HostAccessDenials
         expr: rate(pando_host_access_denials_total[5m]) > 0

@@ -1,6 +1,8 @@
 package dev.pando;
 
+import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The access policy that one member or host uses. Each server decides by its own policy, so all should report the same
@@ -9,12 +11,21 @@ import java.util.Locale;
  * @param hash 12 hexadecimal digits that identify the statements of the access file; empty without one
  * @param problem why the file's present content is not in use; empty if it is
  * @param denials the requests denied since the server started, including those that {@link Mode#AUDIT} only logs
+ * @param certificateProblem says that the policy denies this server's own certificate, or that of a server which it is
+ *     trying to reach; otherwise empty. Since 0.5
+ * @param certificateExpiry when the first certificate expires in the chain from this server's own to its root CA; empty
+ *     without TLS files. Since 0.5
  * @apiNote Application API.
  * @since 0.4
  */
-public record AccessStatus(Mode mode, String hash, String problem, long denials) {
-    /** The status of a server that has no policy. */
+public record AccessStatus(Mode mode, String hash, String problem, long denials, String certificateProblem, Optional<Instant> certificateExpiry) {
+    /** The status of a server that has neither a policy nor TLS files. */
     public static final AccessStatus OFF = new AccessStatus(Mode.OFF, "", "", 0);
+
+    /** Creates a status that says nothing about certificates. */
+    public AccessStatus(Mode mode, String hash, String problem, long denials) {
+        this(mode, hash, problem, denials, "", Optional.empty());
+    }
 
     /** How a server decides. */
     public enum Mode {

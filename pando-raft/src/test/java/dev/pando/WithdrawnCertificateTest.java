@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -242,6 +243,23 @@ final class WithdrawnCertificateTest {
         reload(second);
 
         assertThat(second.log().append(PAYLOAD).index()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void statusNamesTheServersOwnDeniedCertificateUntilItIsReplaced(boolean isHost) {
+        String address = startServer(isHost);
+        PandoClient client = connect(address);
+        Supplier<AccessStatus> status = () -> isHost ? client.groups().list().hosts().get(0).access().orElseThrow() : client.status().access();
+
+        writePolicy("deny serial:" + serialOf("a"));
+        reload(opened.getLast());
+
+        assertThat(status.get().certificateProblem()).contains("own certificate (cert:a serial:" + serialOf("a"));
+        assertThat(status.get().certificateExpiry()).contains(TestAuthority.read(dir.resolve("a.ca")).getNotAfter().toInstant());
+        CA.memberNamed("CN=a").in(dir, "a", CA, CLIENT_CA);
+        connect(address); // a new connection makes the server reload its files
+        assertThat(status.get().certificateProblem()).isEmpty();
     }
 
     private String serialOf(String name) {

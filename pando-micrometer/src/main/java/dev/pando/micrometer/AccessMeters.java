@@ -1,6 +1,7 @@
 package dev.pando.micrometer;
 
 import dev.pando.AccessStatus;
+import java.time.Instant;
 import java.util.function.Function;
 
 /**
@@ -31,6 +32,11 @@ final class AccessMeters {
                 /* unit= */ null,
                 "Denied requests, including those that audit mode only logs.",
                 source -> (double) status.apply(source).denials());
+        meters.gauge(
+                prefix + "certificate.expiry",
+                "seconds",
+                "When the first certificate of the server's chain expires, as Unix time; 0 without TLS files.",
+                source -> status.apply(source).certificateExpiry().map(Instant::getEpochSecond).orElse(0L).doubleValue());
     }
 
     /** The hash has 48 bits, so a double holds it exactly. As a tag, it would start a time series with each change. */

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -115,7 +116,7 @@ final class PandoHostMetricsTest {
                 new Vitals.Network(37, 38, 39),
                 List.of("b:1", "c:1"),
                 new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46, true),
-                new AccessStatus(AccessStatus.Mode.ENFORCE, "00000000002f", "A mistake.", 48));
+                new AccessStatus(AccessStatus.Mode.ENFORCE, "00000000002f", "A mistake.", 48, "", Optional.of(Instant.ofEpochSecond(49))));
         AtomicInteger reads = new AtomicInteger();
         Host fixed = answering(Host.class, host, "status", () -> {
             reads.incrementAndGet();
@@ -134,6 +135,7 @@ final class PandoHostMetricsTest {
                         recovery.conflict=1
                         fenced=1 replicas.fenced=40 replicas.pending=41 replicas.orphaned=42 trash.replicas=45 trash.size=46
                         access.policy=47 access.enforced=1 access.file.unusable=1 access.denials=48
+                        access.certificate.expiry=49
                         log.size=32 snapshot.size=33 disk.stalled=1 journal.commits=34 journal.written=35
                         journal.checkpoints=36 connections=37 sent=38 received=39 peers=2 state.size=0 worst.quota.used=0
                         store.size=0 store.memtables=0 store.compaction.pending=0 store.stalled=0""".split(

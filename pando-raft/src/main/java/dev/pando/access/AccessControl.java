@@ -9,6 +9,7 @@ import dev.pando.transport.Principal;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class AccessControl {
     private final AuditLog audit;
     private final Set<OpenRequests> holders = Collections.synchronizedSet(new LinkedHashSet<>());
     private final AtomicLong authorizerFailures = new AtomicLong();
+    private final ServerCertificates certificates = new ServerCertificates();
 
     /** The policy that decides on requests. It follows the file's once withdrawn peers are disconnected. */
     private volatile @Nullable Policy requestPolicy;
@@ -96,10 +98,18 @@ public final class AccessControl {
         return audit;
     }
 
+    ServerCertificates certificates() {
+        return certificates;
+    }
+
     public AccessStatus status() {
+        Policy policy = policy();
+        return certificates.state(policy).addTo(statusOf(policy));
+    }
+
+    private AccessStatus statusOf(@Nullable Policy policy) {
         long denials = audit.denialCount();
-        if (file != null) {
-            Policy policy = file.policy();
+        if (file != null && policy != null) {
             AccessStatus.Mode mode = policy.isEnforced() ? AccessStatus.Mode.ENFORCE : AccessStatus.Mode.AUDIT;
             return new AccessStatus(mode, policy.hash(), file.problem(), denials);
         }
@@ -122,6 +132,14 @@ public final class AccessControl {
 
     void attach(DenyListTransport transport) {
         connections = transport;
+        warnOfDeniedServers();
+    }
+
+    private void warnOfDeniedServers() {
+        String problem = status().certificateProblem();
+        if (!problem.isEmpty()) {
+            LOG.warn("{}", problem);
+        }
     }
 
     /** Decides without an audit line, to filter a listing or to recheck an open request. */
@@ -173,8 +191,9 @@ public final class AccessControl {
     /** Audits a request by a principal on the deny list, and returns the message for that caller. */
     public String rejectWithdrawn(Caller caller, String action) {
         audit.rejected(caller, action, "The credential is on the deny list.");
+        boolean isOwn = certificates.own().equals(Optional.of(caller.principal()));
         return "Access denied: the access policy has withdrawn the credential of "
-                + printable(caller.principal().name()) + ".";
+                + printable(caller.principal().name()) + "." + (isOwn ? " That is also the server's own certificate." : "");
     }
 
     /** Audits a request that proceeds, if its role calls for that. {@link #check} includes this step. */
@@ -228,7 +247,7 @@ public final class AccessControl {
     }
 
     /** Shortens a name that a caller has chosen, and replaces its control characters and line breaks. */
-    private static String printable(String name) {
+    static String printable(String name) {
         String shortened = name.substring(0, Math.min(name.length(), MAX_PRINTED_LENGTH));
         return shortened.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
     }
@@ -245,6 +264,7 @@ public final class AccessControl {
     /** Reloads the file, and rechecks open requests if rights may have changed. Must not run on an event loop. */
     public synchronized void refresh() {
         audit.summarize();
+        certificates.onRefresh();
         if (file == null) {
             recheckOpenRequests(); // an authorizer can change its decisions at any time
             return;
@@ -253,12 +273,13 @@ public final class AccessControl {
         if (!hasChanged) {
             return;
         }
-        audit.policyLoaded(file.name(), status());
+        audit.policyLoaded(file.name(), statusOf(file.policy()));
         if (file.problem().isEmpty()) {
             disconnectWithdrawnPeers();
             requestPolicy = file.policy();
             recheckOpenRequests();
             warnOfDenyLines(file);
+            warnOfDeniedServers();
         } else {
             LOG.error(
                     "{} The previous policy stays in use, but this server cannot restart until the file is corrected.",

@@ -6,6 +6,7 @@ import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.tcp.TcpTransport;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * hosts alike. Thread-safe.
  */
 public final class DenyListTransport implements Transport {
+    /** The audited action of opening a connection to another server. */
+    private static final String DIAL = "dial";
+
     private final Transport transport;
     private final AccessControl access;
     private final Map<Gate, Connection> open = new ConcurrentHashMap<>();
@@ -29,8 +33,14 @@ public final class DenyListTransport implements Transport {
         this.access = access;
     }
 
-    /** Returns the transport itself if there is no access file, and so no deny list. */
+    /**
+     * Applies the deny list to a transport, and adds the transport's certificate to the access status. Returns the
+     * transport itself if there is no access file, and so no deny list.
+     */
     public static Transport around(Transport transport, AccessControl access) {
+        if (transport instanceof TcpTransport tcp) {
+            access.certificates().readFrom(tcp);
+        }
         if (access.policy() == null) {
             return transport;
         }
@@ -70,6 +80,9 @@ public final class DenyListTransport implements Transport {
     /** Audits the rejection of a denied peer, and returns the message for that peer. */
     private String reject(Connection connection, String action) {
         Caller caller = new Caller(connection.principal().orElseThrow(), connection.remoteAddress());
+        if (action.equals(DIAL)) {
+            access.certificates().onDenied(connection.remoteAddress(), caller.principal());
+        }
         return access.rejectWithdrawn(caller, action);
     }
 
@@ -145,8 +158,9 @@ public final class DenyListTransport implements Transport {
 
         @Override
         public void opened(Connection connection, Verdict.Welcome welcome) {
-            register(connection, "dial");
+            register(connection, DIAL);
             if (handler != null && wasAdmitted) {
+                access.certificates().onAdmitted(connection.remoteAddress());
                 handler.opened(connection, welcome);
             }
         }
@@ -184,7 +198,7 @@ public final class DenyListTransport implements Transport {
         @Override
         public void closed(Connection connection, CloseReason reason) {
             open.remove(this);
-            closeIfDenied(connection, wasAdmitted ? "stay connected" : "dial");
+            closeIfDenied(connection, wasAdmitted ? "stay connected" : DIAL);
             if (handler != null) {
                 handler.closed(connection, isShut ? denial(connection) : reason);
             }

@@ -2,11 +2,13 @@ package dev.pando.status;
 
 import dev.pando.AccessStatus;
 import dev.pando.Status;
+import dev.pando.access.CertificateState;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +19,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The packet has no field for them, but has a list of events, in which earlier versions ignore unknown kinds. Each
  * status therefore travels as an event of the kind {@code ACCESS}. The event's number is the count of denials, and its
  * detail is {@code MODE HASH PROBLEM}. It is about a peer, or about no member if it describes the sender.
+ *
+ * <p>An event of the kind {@code CERTIFICATE} adds the {@link CertificateState} of the same member, if it has any.
  */
 public final class AccessReports {
     private static final String KIND = "ACCESS";
+    private static final String CERTIFICATE_KIND = "CERTIFICATE";
 
     /** How many events still fit into the packet after the real ones and the sender's own report. */
     private static final int MAX_PEERS = Packet.Vitals.MAX_EVENTS - Status.MAX_EVENTS - 1;
@@ -37,17 +42,35 @@ public final class AccessReports {
                 .sorted(Map.Entry.comparingByKey())
                 .limit(MAX_PEERS)
                 .forEach(peer -> all.add(encode(peer.getKey(), peer.getValue())));
+        addCertificate(all, null, status.access());
+        new TreeMap<>(status.peerAccess()).forEach((peer, access) -> addCertificate(all, peer, access));
         return all;
     }
 
+    private static void addCertificate(List<Packet.MemberEvent> events, @Nullable MemberId peer, AccessStatus access) {
+        CertificateState state = CertificateState.of(access);
+        if (!state.equals(CertificateState.NONE) && events.size() < Packet.Vitals.MAX_EVENTS) {
+            events.add(new Packet.MemberEvent(/* number= */ 0, state.expiryMs(), CERTIFICATE_KIND, /* term= */ 0, peer, state.problem()));
+        }
+    }
+
+    private static CertificateState certificateOf(@Nullable MemberId peer, Packet.StatusReply reply) {
+        for (Packet.MemberEvent event : reply.vitals().events()) {
+            if (event.kind().equals(CERTIFICATE_KIND) && Objects.equals(event.about(), peer)) {
+                return new CertificateState(event.detail(), event.atMs());
+            }
+        }
+        return CertificateState.NONE;
+    }
+
     public static boolean isReport(Packet.MemberEvent event) {
-        return event.kind().equals(KIND);
+        return event.kind().equals(KIND) || event.kind().equals(CERTIFICATE_KIND);
     }
 
     public static AccessStatus ofSender(Packet.StatusReply reply) {
         for (Packet.MemberEvent event : reply.vitals().events()) {
-            if (isReport(event) && event.about() == null) {
-                return decode(event);
+            if (event.kind().equals(KIND) && event.about() == null) {
+                return certificateOf(null, reply).addTo(decode(event));
             }
         }
         return AccessStatus.OFF;
@@ -57,8 +80,8 @@ public final class AccessReports {
         Map<MemberId, AccessStatus> peers = new TreeMap<>();
         for (Packet.MemberEvent event : reply.vitals().events()) {
             MemberId peer = event.about();
-            if (isReport(event) && peer != null) {
-                peers.put(peer, decode(event));
+            if (event.kind().equals(KIND) && peer != null) {
+                peers.put(peer, certificateOf(peer, reply).addTo(decode(event)));
             }
         }
         return peers;

@@ -67,6 +67,7 @@ final class DenyListTransportTest {
                 assertThat(closed.reason().refusal()).isEqualTo(Verdict.Code.CERTIFICATE);
                 assertThat(closed.reason().detail()).contains("deny list");
             });
+            assertThat(access.status().certificateProblem()).contains("the certificate of 127.0.0.1:" + port);
         }
     }
 

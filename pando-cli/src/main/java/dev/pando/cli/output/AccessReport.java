@@ -2,6 +2,7 @@ package dev.pando.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessStatus;
 import dev.pando.GroupListing;
 import dev.pando.Status;
@@ -16,14 +17,14 @@ import java.util.TreeMap;
 /**
  * The access section of {@code pando status} and {@code pando groups list}. Each server reads its access policy from a
  * file of its own, so servers can disagree. The report groups the servers by policy, and names those whose file has
- * become unusable.
+ * become unusable or denies a server's certificate.
  */
 public final class AccessReport {
     private static final String NO_POLICY = "no policy";
 
     private final Map<String, List<String>> addressesByPolicy = new TreeMap<>();
     private final List<String> addressesWithoutReport = new ArrayList<>();
-    private final List<String> unusableFiles = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
 
     private AccessReport() {}
 
@@ -46,12 +47,20 @@ public final class AccessReport {
     }
 
     public static JsonNode json(Optional<AccessStatus> reported) {
-        return reported.<JsonNode>map(access -> Json.object()
+        return reported.<JsonNode>map(AccessReport::toJson).orElse(NullNode.getInstance());
+    }
+
+    private static JsonNode toJson(AccessStatus access) {
+        ObjectNode node = Json.object()
                         .put("mode", access.mode().toString())
                         .put("hash", access.hash())
                         .put("problem", access.problem())
-                        .put("denials", access.denials()))
-                .orElse(NullNode.getInstance());
+                        .put("denials", access.denials());
+        if (!access.certificateProblem().isEmpty()) {
+            node.put("certificateProblem", access.certificateProblem());
+        }
+        access.certificateExpiry().ifPresent(expiry -> node.put("certificateExpiry", expiry.toString()));
+        return node;
     }
 
     private void add(String address, Optional<AccessStatus> reported) {
@@ -64,7 +73,10 @@ public final class AccessReport {
                 .computeIfAbsent(describe(access), unused -> new ArrayList<>())
                 .add(address);
         if (!access.problem().isEmpty()) {
-            unusableFiles.add(address + " keeps its previous policy, and cannot restart. " + access.problem());
+            problems.add(address + " keeps its previous policy, and cannot restart. " + access.problem());
+        }
+        if (!access.certificateProblem().isEmpty()) {
+            problems.add(address + " reports: " + access.certificateProblem());
         }
     }
 
@@ -82,7 +94,7 @@ public final class AccessReport {
     }
 
     public boolean hasTrouble() {
-        return addressesByPolicy.size() > 1 || !unusableFiles.isEmpty();
+        return addressesByPolicy.size() > 1 || !problems.isEmpty();
     }
 
     /** Returns a summary after the label, followed by any details, which are aligned with the summary. */
@@ -94,7 +106,7 @@ public final class AccessReport {
         if (hasPolicy() && !addressesWithoutReport.isEmpty()) {
             details.add("not reported: " + String.join(", ", addressesWithoutReport));
         }
-        details.addAll(unusableFiles);
+        details.addAll(problems);
         List<String> lines = new ArrayList<>(List.of(label + summary()));
         details.forEach(detail -> lines.add(" ".repeat(label.length()) + detail));
         return lines.stream().map(TerminalText::escape).toList();

@@ -93,11 +93,16 @@ public final class StatusJson {
     }
 
     public static ObjectNode access(AccessStatus policy) {
-        return Json.object()
+        ObjectNode node = Json.object()
                 .put("mode", policy.mode().toString())
                 .put("hash", policy.hash())
                 .put("problem", policy.problem())
                 .put("denials", policy.denials());
+        if (!policy.certificateProblem().isEmpty()) {
+            node.put("certificateProblem", policy.certificateProblem());
+        }
+        policy.certificateExpiry().ifPresent(expiry -> node.put("certificateExpiry", expiry.toString()));
+        return node;
     }
 
     /** Adds the policy of the server that responds, and the caller's roles on the whole group or host. */

@@ -28,7 +28,14 @@ export function hideIfDenied(problem) {
 export function policyTroubles(own, servers) {
   const known = servers.filter((server) => server.access);
   const problem = [own, ...known].find((server) => server.access?.problem)?.access.problem;
+  const denied = own.access?.certificateProblem;
   return [
+    denied && {
+      level: "warning",
+      title: "A server's certificate is denied",
+      detail: printable(denied),
+      remedy: "Test the access file and the certificate with pando access check.",
+    },
     problem && {
       level: "warning",
       title: "An access file was rejected",

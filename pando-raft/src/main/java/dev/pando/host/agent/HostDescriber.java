@@ -1,5 +1,6 @@
 package dev.pando.host.agent;
 
+import dev.pando.access.CertificateState;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.GroupRecord;
 import dev.pando.host.fleet.metadata.HostConditions;
@@ -44,6 +45,7 @@ final class HostDescriber {
         boolean isEnrolled = problem.isEmpty() && !agent.isStandalone();
         boolean hasQuorum = agent.group().flatMap(MetadataGroup::controller).isPresent();
         int freeSlots = Math.max(0, resources.hostOptions().maxGroups() - replicas.size());
+        HostDetails details = details(scope);
         return new HostInfo(
                 resources.address(),
                 resources.directory().id(),
@@ -57,8 +59,8 @@ final class HostDescriber {
                 condition(freeSlots),
                 replicas.size(),
                 freeSlots,
-                Optional.of(details(scope)),
-                Optional.of(provenance()));
+                Optional.of(details),
+                Optional.of(provenance()), Optional.of(CertificateState.of(details.access())));
     }
 
     /** Returns the fleet's hosts. A host with replicas but no fleet names their members' hosts and its connections. */

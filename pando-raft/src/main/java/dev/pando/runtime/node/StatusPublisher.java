@@ -376,13 +376,19 @@ public final class StatusPublisher {
                 Optional.ofNullable(core.leader()),
                 core.configuration().index(),
                 cluster.members(),
-                cluster.obstacle(),
+                withDeniedServers(cluster.obstacle()),
                 cluster.spareVoters(),
                 components.memberSession.size(),
                 components.versions.status(),
                 peerAccess(),
                 components.conflictAlarm.conflicts(),
                 disputes);
+    }
+
+    /** A server whose certificate is denied otherwise looks merely unreachable. */
+    private String withDeniedServers(String obstacle) {
+        String denied = obstacle.isEmpty() ? "" : access.status().certificateProblem();
+        return denied.isEmpty() ? obstacle : obstacle + " " + denied;
     }
 
     /** A quiescent group does not poll, so its reports would be outdated. Hosts report their policies themselves. */

@@ -4,12 +4,15 @@ import dev.pando.transport.Address;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
+import dev.pando.transport.Principal;
 import dev.pando.transport.Transport;
+import dev.pando.transport.tls.ChainExpiry;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -115,6 +118,19 @@ public final class TcpTransport implements Transport {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the identity that this side's certificate proves; empty without TLS, or while it is unknown. */
+    public Optional<Principal> ownPrincipal() {
+        TlsLayer tls = context.tls();
+        return tls == null ? Optional.empty() : Optional.ofNullable(tls.ownPrincipal());
+    }
+
+    /** Returns when this side's certificate chain expires, in milliseconds since the epoch; 0 without TLS files. */
+    public long certificateExpiryMs() {
+        TlsLayer tls = context.tls();
+        ChainExpiry expiry = tls == null ? null : tls.credentials().ownExpiry();
+        return expiry == null ? 0 : Math.max(1, expiry.epochMs());
     }
 
     @Override

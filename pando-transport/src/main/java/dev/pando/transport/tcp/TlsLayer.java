@@ -4,6 +4,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
+import dev.pando.transport.Principal;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.tls.ChainExpiry;
 import dev.pando.transport.tls.CredentialFiles;
@@ -14,6 +15,8 @@ import dev.pando.transport.tls.TlsPeer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,6 +39,9 @@ final class TlsLayer {
 
     /** The connections that completed the TLS handshake and are not yet unregistered. */
     private final Map<TcpConnection, TlsPeer> peers = new ConcurrentHashMap<>();
+
+    /** What an application's {@code SSLContext} presented in the latest handshake; otherwise null. */
+    private volatile @Nullable Principal presented;
 
     TlsLayer(CredentialFiles files, Threads threads, TransportTimer timer) {
         this.files = files;
@@ -68,6 +74,11 @@ final class TlsLayer {
         return files.current();
     }
 
+    @Nullable Principal ownPrincipal() {
+        Principal ofFiles = files.current().ownPrincipal();
+        return ofFiles != null ? ofFiles : presented;
+    }
+
     /** Reloads the files, and returns whether other credentials are now in use. May block. */
     boolean reloadAndCompare(Credentials earlier) {
         check();
@@ -89,6 +100,10 @@ final class TlsLayer {
     }
 
     private void register(TcpConnection connection, Credentials used, SSLEngine engine) throws IOException {
+        Certificate[] own = engine.getSession().getLocalCertificates();
+        if (used.ownPrincipal() == null && own != null) {
+            presented = used.roles().principalOf((X509Certificate) own[0]);
+        }
         TlsPeer peer = TlsPeer.of(engine);
         connection.onAuthenticated(used.roles().principalOf(peer.certificate()), ChainExpiry.of(engine.getSession()));
         // Register first: either this thread sees new files, or their loader sees this peer.

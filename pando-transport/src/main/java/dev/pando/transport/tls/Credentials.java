@@ -1,8 +1,8 @@
 package dev.pando.transport.tls;
 
+import dev.pando.transport.Principal;
 import dev.pando.transport.TlsOptions;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import javax.net.ssl.SSLContext;
@@ -55,8 +55,8 @@ public abstract sealed class Credentials permits FileCredentials, ContextCredent
 
     abstract boolean expiresWithin(Duration time);
 
-    /** Returns this side's certificate, or null if only the application's key manager knows it. */
-    public @Nullable X509Certificate ownCertificate() {
+    /** Returns this side's identity, or null if only the application's key manager knows it. */
+    public @Nullable Principal ownPrincipal() {
         return null;
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.transport.tls;
 
+import dev.pando.transport.Principal;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.internal.Failures;
 import java.security.GeneralSecurityException;
@@ -21,6 +22,7 @@ final class FileCredentials extends Credentials {
     private final PeerTrust trust;
     private final int authorities;
     private final ChainExpiry ownExpiry;
+    private final Principal ownPrincipal;
 
     private FileCredentials(TlsOptions options, SingleKeyManager key, String trustFile, List<X509Certificate> trusted)
             throws GeneralSecurityException {
@@ -28,6 +30,7 @@ final class FileCredentials extends Credentials {
         this.key = key;
         this.trust = new PeerTrust(trustFile, trusted, roles());
         this.authorities = trusted.size();
+        this.ownPrincipal = roles().principalOf(key.certificate());
         this.ownExpiry = ChainExpiry.ofOwn(key.getCertificateChain(""), trusted);
     }
 
@@ -90,8 +93,8 @@ final class FileCredentials extends Credentials {
     }
 
     @Override
-    public X509Certificate ownCertificate() {
-        return key.certificate();
+    public Principal ownPrincipal() {
+        return ownPrincipal;
     }
 
     @Override

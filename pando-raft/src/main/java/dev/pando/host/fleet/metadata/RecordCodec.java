@@ -2,6 +2,7 @@ package dev.pando.host.fleet.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.AccessStatus;
 import dev.pando.Codec;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -44,6 +45,9 @@ public class RecordCodec<T> implements Codec<T> {
     /** A {@link Server} is encoded as its id and address. The rest describes witnesses, which hosts do not run. */
     private static final int SERVER_COMPONENTS = 2;
 
+    /** The later components of an {@link AccessStatus} travel at the end of a host's description. */
+    private static final int ACCESS_COMPONENTS = 4;
+
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
@@ -70,6 +74,9 @@ public class RecordCodec<T> implements Codec<T> {
     /** Returns the components of a record class that are encoded. */
     public static List<RecordComponent> componentsOf(Class<?> record) {
         List<RecordComponent> all = List.of(record.getRecordComponents());
+        if (record == AccessStatus.class) {
+            return all.subList(0, ACCESS_COMPONENTS);
+        }
         return record == Server.class ? all.subList(0, SERVER_COMPONENTS) : all;
     }
 

@@ -1,5 +1,7 @@
 package dev.pando.host.fleet.protocol;
 
+import dev.pando.AccessStatus;
+import dev.pando.access.CertificateState;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.HostConditions;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param freeSlots how many more replicas it can take
  * @param extension empty if the host is older than version 0.4
  * @param secondExtension empty if the host is older than version 0.5
+ * @param certificates empty if the host is older than version 0.5
  */
 public record HostInfo(
         String address,
@@ -48,7 +51,8 @@ public record HostInfo(
         int replicas,
         int freeSlots,
         @Trailing Optional<HostDetails> extension,
-        @Trailing Optional<Provenance> secondExtension) {
+        @Trailing Optional<Provenance> secondExtension,
+ @Trailing Optional<CertificateState> certificates) {
 
     /**
      * The value of {@link #problem} while a host's enrolment is proceeding normally. The wire format has no other sign
@@ -81,11 +85,15 @@ public record HostInfo(
                 page.replicas().size(),
                 ASSUMED_FREE_SLOTS,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(), Optional.empty());
     }
 
     public HostDetails details() {
         return extension.orElse(HostDetails.NONE);
+    }
+
+    public AccessStatus access() {
+        return certificates.orElse(CertificateState.NONE).addTo(details().access());
     }
 
     public Provenance provenance() {

@@ -391,7 +391,7 @@ public final class Survey {
         if (!responds(host)) {
             problem = census.failures().getOrDefault(host, "Host " + host + " was not reached.");
         }
-        Optional<AccessStatus> access = hostAt(host).map(info -> info.details().access());
+        Optional<AccessStatus> access = hostAt(host).map(HostInfo::access);
         return new GroupListing.HostLoad(host, replicas, leaders, problem, access);
     }
 

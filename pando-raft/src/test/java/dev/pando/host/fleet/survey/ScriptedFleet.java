@@ -185,7 +185,7 @@ final class ScriptedFleet implements Hosts {
                 /* replicas= */ 1,
                 /* freeSlots= */ 9,
                 Optional.of(details),
-                Optional.of(Provenance.NONE));
+                Optional.of(Provenance.NONE), Optional.empty());
     }
 
     private static List<RosterEntry> roster(String voters) {
