@@ -18,7 +18,13 @@ import java.util.Optional;
  * @apiNote Application API.
  * @since 0.4
  */
-public record AccessStatus(Mode mode, String hash, String problem, long denials, String certificateProblem, Optional<Instant> certificateExpiry) {
+public record AccessStatus(
+        Mode mode,
+        String hash,
+        String problem,
+        long denials,
+        String certificateProblem,
+        Optional<Instant> certificateExpiry) {
     /** The status of a server that has neither a policy nor TLS files. */
     public static final AccessStatus OFF = new AccessStatus(Mode.OFF, "", "", 0);
 

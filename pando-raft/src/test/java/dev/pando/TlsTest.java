@@ -162,7 +162,7 @@ final class TlsTest {
         members.add(options.advertise("localhost:1").start("0.0.0.0:0"));
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> options.advertise("elsewhere.example:1").start("0.0.0.0:0"))
-                .withMessageContaining("the peer's certificate is not for elsewhere.example but for ");
+                .withMessageContaining("its certificate is not for elsewhere.example but for ");
     }
 
     @Test

@@ -233,7 +233,8 @@ final class WithdrawnCertificateTest {
     @Test
     void rekeyedMembersKeepCommittingWhenTheirOldSerialsAreDenied() {
         Member first = closedLater(options("a").start(ANY_PORT));
-        Member second = closedLater(options("b").join(ANY_PORT, List.of(first.self().address())));
+        Member second =
+                closedLater(options("b").join(ANY_PORT, List.of(first.self().address())));
         String denyOld = "deny serial:" + serialOf("a") + "\ndeny serial:" + serialOf("b");
         CA.memberNamed("CN=a").in(dir, "a", CA);
         CA.memberNamed("CN=b").in(dir, "b", CA);
@@ -250,13 +251,16 @@ final class WithdrawnCertificateTest {
     void statusNamesTheServersOwnDeniedCertificateUntilItIsReplaced(boolean isHost) {
         String address = startServer(isHost);
         PandoClient client = connect(address);
-        Supplier<AccessStatus> status = () -> isHost ? client.groups().list().hosts().get(0).access().orElseThrow() : client.status().access();
+        Supplier<AccessStatus> status = () -> isHost
+                ? client.groups().list().hosts().get(0).access().orElseThrow()
+                : client.status().access();
 
         writePolicy("deny serial:" + serialOf("a"));
         reload(opened.getLast());
 
         assertThat(status.get().certificateProblem()).contains("own certificate (cert:a serial:" + serialOf("a"));
-        assertThat(status.get().certificateExpiry()).contains(TestAuthority.read(dir.resolve("a.ca")).getNotAfter().toInstant());
+        assertThat(status.get().certificateExpiry())
+                .contains(TestAuthority.read(dir.resolve("a.ca")).getNotAfter().toInstant());
         CA.memberNamed("CN=a").in(dir, "a", CA, CLIENT_CA);
         connect(address); // a new connection makes the server reload its files
         assertThat(status.get().certificateProblem()).isEmpty();

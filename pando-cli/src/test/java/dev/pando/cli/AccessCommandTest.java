@@ -111,7 +111,9 @@ final class AccessCommandTest {
         assertThat(run("certs localhost --out %tls")).isZero();
         Path ca = folder.resolve("tls/ca.crt");
         write("chain", Files.readString(folder.resolve("tls/client-admin.crt")), Files.readString(ca));
-        write("policy", "deny serial:" + Pem.certificates(ca).get(0).getSerialNumber().toString(16));
+        write(
+                "policy",
+                "deny serial:" + Pem.certificates(ca).get(0).getSerialNumber().toString(16));
 
         for (String file : List.of("%tls/ca.crt", "%chain")) {
             assertThat(run("access check %policy " + file)).isEqualTo(FAILED);

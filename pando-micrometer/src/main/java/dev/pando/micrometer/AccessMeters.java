@@ -36,7 +36,11 @@ final class AccessMeters {
                 prefix + "certificate.expiry",
                 "seconds",
                 "When the first certificate of the server's chain expires, as Unix time; 0 without TLS files.",
-                source -> status.apply(source).certificateExpiry().map(Instant::getEpochSecond).orElse(0L).doubleValue());
+                source -> status.apply(source)
+                        .certificateExpiry()
+                        .map(Instant::getEpochSecond)
+                        .orElse(0L)
+                        .doubleValue());
     }
 
     /** The hash has 48 bits, so a double holds it exactly. As a tag, it would start a time series with each change. */

@@ -116,7 +116,13 @@ final class PandoHostMetricsTest {
                 new Vitals.Network(37, 38, 39),
                 List.of("b:1", "c:1"),
                 new HostStatus.RecoveryState(true, 40, 41, 42, 43, 44, 45, 46, true),
-                new AccessStatus(AccessStatus.Mode.ENFORCE, "00000000002f", "A mistake.", 48, "", Optional.of(Instant.ofEpochSecond(49))));
+                new AccessStatus(
+                        AccessStatus.Mode.ENFORCE,
+                        "00000000002f",
+                        "A mistake.",
+                        48,
+                        "",
+                        Optional.of(Instant.ofEpochSecond(49))));
         AtomicInteger reads = new AtomicInteger();
         Host fixed = answering(Host.class, host, "status", () -> {
             reads.incrementAndGet();

@@ -193,7 +193,8 @@ public final class AccessControl {
         audit.rejected(caller, action, "The credential is on the deny list.");
         boolean isOwn = certificates.own().equals(Optional.of(caller.principal()));
         return "Access denied: the access policy has withdrawn the credential of "
-                + printable(caller.principal().name()) + "." + (isOwn ? " That is also the server's own certificate." : "");
+                + printable(caller.principal().name()) + "."
+                + (isOwn ? " That is also the server's own certificate." : "");
     }
 
     /** Audits a request that proceeds, if its role calls for that. {@link #check} includes this step. */

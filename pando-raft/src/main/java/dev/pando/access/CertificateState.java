@@ -14,7 +14,9 @@ public record CertificateState(String problem, long expiryMs) {
     public static final CertificateState NONE = new CertificateState("", 0);
 
     public static CertificateState of(AccessStatus status) {
-        return new CertificateState(status.certificateProblem(), status.certificateExpiry().map(Instant::toEpochMilli).orElse(0L));
+        return new CertificateState(
+                status.certificateProblem(),
+                status.certificateExpiry().map(Instant::toEpochMilli).orElse(0L));
     }
 
     public AccessStatus addTo(AccessStatus status) {

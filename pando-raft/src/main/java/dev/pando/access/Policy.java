@@ -59,7 +59,8 @@ public final class Policy implements Authorizer {
             Map<String, String> tokenNamesByDigest,
             Set<String> denied,
             boolean isEnforced,
-            boolean auditsWrites, Remarks remarks) {
+            boolean auditsWrites,
+            Remarks remarks) {
         this.grants = List.copyOf(grants);
         this.grantsByPrincipal = grants.stream().collect(Collectors.groupingBy(Grant::principal));
         this.tokenNamesByDigest = Map.copyOf(tokenNamesByDigest);
@@ -132,7 +133,9 @@ public final class Policy implements Authorizer {
             return false;
         }
         String serial = SERIAL_PREFIX + principal.serial();
-        return denied.contains(principal.name()) || denied.contains(serial) || denied.contains(serial + OF_HOLDER + principal.name());
+        return denied.contains(principal.name())
+                || denied.contains(serial)
+                || denied.contains(serial + OF_HOLDER + principal.name());
     }
 
     public boolean deniesSerials() {

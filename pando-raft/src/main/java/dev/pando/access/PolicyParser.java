@@ -82,7 +82,8 @@ public final class PolicyParser {
         }
         boolean isEnforced = !"audit".equals(parser.mode);
         Policy.Remarks remarks = new Policy.Remarks(List.copyOf(parser.warnings), List.copyOf(parser.notes));
-        return new Policy(parser.grants, parser.tokenNamesByDigest, parser.denied, isEnforced, parser.auditsWrites, remarks);
+        return new Policy(
+                parser.grants, parser.tokenNamesByDigest, parser.denied, isEnforced, parser.auditsWrites, remarks);
     }
 
     private void parseLine(int number, String line) {
@@ -110,9 +111,13 @@ public final class PolicyParser {
 
     private void checkComment(int number, String comment) {
         CommentedDeny found = CommentedDeny.in(comment);
-        require(found != CommentedDeny.JOINED, "A deny statement is joined to the end of a comment. Put it on a line of its own.");
+        require(
+                found != CommentedDeny.JOINED,
+                "A deny statement is joined to the end of a comment. Put it on a line of its own.");
         if (found == CommentedDeny.AFTER_TEXT) {
-            warn(number, "A deny statement in a comment has no effect. If it should apply, put it on a line of its own.");
+            warn(
+                    number,
+                    "A deny statement in a comment has no effect. If it should apply, put it on a line of its own.");
         } else if (found == CommentedDeny.DISABLED) {
             notes.add("Line " + number + ": A deny statement is commented out.");
         }
@@ -180,13 +185,17 @@ public final class PolicyParser {
         }
         if (hasHolder) {
             String holder = principalName(words.get(count - 1));
-            require(holder.startsWith(CERT_PREFIX) || holder.startsWith(SPIFFE_PREFIX), "Only a certificate has a serial number. After 'of', write cert:NAME or a SPIFFE id.");
+            require(
+                    holder.startsWith(CERT_PREFIX) || holder.startsWith(SPIFFE_PREFIX),
+                    "Only a certificate has a serial number. After 'of', write cert:NAME or a SPIFFE id.");
             denied.add(entry + Policy.OF_HOLDER + holder);
             return;
         }
         denied.add(entry);
         if (serial.bitLength() < RANDOM_SERIAL_BITS) {
-            warn(number, "This withdraws the certificate with that hexadecimal serial number from every issuer, even a member's. To withdraw one holder's, write 'deny serial:HEX of PRINCIPAL'.");
+            warn(
+                    number,
+                    "This withdraws the certificate with that hexadecimal serial number from every issuer, even a member's. To withdraw one holder's, write 'deny serial:HEX of PRINCIPAL'.");
         }
     }
 

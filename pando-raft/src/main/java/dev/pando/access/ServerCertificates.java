@@ -57,7 +57,8 @@ final class ServerCertificates {
     private String problem(Policy policy) {
         StringJoiner denied = new StringJoiner(", and ");
         own().filter(policy::denies)
-                .ifPresent(own -> denied.add("this server's own certificate (" + AccessControl.printable(own.name()) + " serial:" + own.serial() + ")"));
+                .ifPresent(own -> denied.add("this server's own certificate (" + AccessControl.printable(own.name())
+                        + " serial:" + own.serial() + ")"));
         List<String> peers = deniedByAddress.entrySet().stream()
                 .filter(entry -> policy.denies(entry.getValue().peer()))
                 .map(Map.Entry::getKey)

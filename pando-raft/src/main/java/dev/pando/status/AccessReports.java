@@ -50,7 +50,8 @@ public final class AccessReports {
     private static void addCertificate(List<Packet.MemberEvent> events, @Nullable MemberId peer, AccessStatus access) {
         CertificateState state = CertificateState.of(access);
         if (!state.equals(CertificateState.NONE) && events.size() < Packet.Vitals.MAX_EVENTS) {
-            events.add(new Packet.MemberEvent(/* number= */ 0, state.expiryMs(), CERTIFICATE_KIND, /* term= */ 0, peer, state.problem()));
+            events.add(new Packet.MemberEvent(
+                    /* number= */ 0, state.expiryMs(), CERTIFICATE_KIND, /* term= */ 0, peer, state.problem()));
         }
     }
 
@@ -61,10 +62,6 @@ public final class AccessReports {
             }
         }
         return CertificateState.NONE;
-    }
-
-    public static boolean isReport(Packet.MemberEvent event) {
-        return event.kind().equals(KIND) || event.kind().equals(CERTIFICATE_KIND);
     }
 
     public static AccessStatus ofSender(Packet.StatusReply reply) {

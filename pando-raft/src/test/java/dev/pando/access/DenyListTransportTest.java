@@ -76,11 +76,14 @@ final class DenyListTransportTest {
     void connectionIsClosedBeforeAnyRequestOnItIsDenied() throws Exception {
         Path file = Files.writeString(dir.resolve("access"), "mode audit");
         AtomicReference<Runnable> onAuditLine = new AtomicReference<>(() -> {});
-        AuditLog audit = new AuditLog(InstantSource.system(), line -> onAuditLine.get().run());
+        AuditLog audit =
+                new AuditLog(InstantSource.system(), line -> onAuditLine.get().run());
         AccessControl access = AccessControl.byFile(AccessFile.open(file), audit);
         try (Transport peer = transport("b");
                 Transport self = DenyListTransport.around(transport("a"), access)) {
-            int port = peer.listen("127.0.0.1:0", new RecordingAcceptor(verdicts().get(0))).port();
+            int port = peer.listen(
+                            "127.0.0.1:0", new RecordingAcceptor(verdicts().get(0)))
+                    .port();
             RecordingHandler handler = new RecordingHandler();
             Connection connection = self.connect("127.0.0.1:" + port, Hello.client(ClusterId.UNKNOWN), handler);
             assertThat(handler.events().take()).isInstanceOf(Event.Opened.class);

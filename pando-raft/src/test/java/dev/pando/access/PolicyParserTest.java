@@ -83,7 +83,11 @@ final class PolicyParserTest {
                 "serial:01AB",
                 "serial=01AB",
                 "serial:01:ab",
-                "serial:0x1AB", "serial: 01AB", "Serial number: 1ab", "serial:427 (0x1ab)", "serial:serial=01AB",
+                "serial:0x1AB",
+                "serial: 01AB",
+                "Serial number: 1ab",
+                "serial:427 (0x1ab)",
+                "serial:serial=01AB",
                 "cert:\"A \"\"B\"\" #1\""
             })
     void denyAcceptsTheSpellingsThatToolsPrint(String word) throws Exception {
@@ -129,7 +133,13 @@ final class PolicyParserTest {
                 "deny cert:a\u200b",
                 "deny cert:CN=a",
                 "deny cert:'a'",
-                "deny serial:xyz", "deny serial:01 02", "deny serial:1:a:b", "deny serial:1 cert:a", "deny serial:1 of", "deny serial:1 of token:a", "deny serial:1deny serial:2",
+                "deny serial:xyz",
+                "deny serial:01 02",
+                "deny serial:1:a:b",
+                "deny serial:1 cert:a",
+                "deny serial:1 of",
+                "deny serial:1 of token:a",
+                "deny serial:1deny serial:2",
                 "deny \"cert:a",
                 "mode audit",
                 "mode off",
@@ -150,17 +160,54 @@ final class PolicyParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"# end", "# Withdrawn:", "# ----", "########", "# \"old\"", "# 'old'", "# why?", "# \u7d42\u3002", "# end\ufeff", "# deny cert:a", "audit writes # all!"})
+    @ValueSource(
+            strings = {
+                "# end",
+                "# Withdrawn:",
+                "# ----",
+                "########",
+                "# \"old\"",
+                "# 'old'",
+                "# why?",
+                "# \u7d42\u3002",
+                "# end\ufeff",
+                "# deny cert:a",
+                "audit writes # all!"
+            })
     void denyAppendedToACommentIsAMistake(String comment) {
-        List<String> statements = List.of("deny cert:b", "DENY\tCert:b ", "deny\u00a0\"cert:B c\"", "deny cert:\"B c\" # left", "deny anonymous", "deny token:b", "deny spiffe://a/b", "deny serial=0A", "deny Serial number: a of cert:b");
+        List<String> statements = List.of(
+                "deny cert:b",
+                "DENY\tCert:b ",
+                "deny\u00a0\"cert:B c\"",
+                "deny cert:\"B c\" # left",
+                "deny anonymous",
+                "deny token:b",
+                "deny spiffe://a/b",
+                "deny serial=0A",
+                "deny Serial number: a of cert:b");
         for (String statement : statements) {
-            assertThatThrownBy(() -> parse("mode enforce\n" + comment + statement), "%s", statement).hasMessageContaining("joined");
+            assertThatThrownBy(() -> parse("mode enforce\n" + comment + statement), "%s", statement)
+                    .hasMessageContaining("joined");
         }
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"deny cert:a|0|1", "' deny cert:a # returned'|0|1", "'#deny cert:a'|0|1", "Withdrawn: deny cert:a|1|0", "Write `deny cert:NAME`|0|0", "Write \"deny cert:NAME\"|0|0", "Leavers (deny serial:HEX)|0|0", "We deny anonymous callers|0|0", "grant/deny cert:NAME lines follow|0|0", "deny list|0|0"})
-    void otherCommentsAreAcceptedAndWholeStatementsInThemReported(String comment, int warnings, int notes) throws Exception {
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "deny cert:a|0|1",
+                "' deny cert:a # returned'|0|1",
+                "'#deny cert:a'|0|1",
+                "Withdrawn: deny cert:a|1|0",
+                "Write `deny cert:NAME`|0|0",
+                "Write \"deny cert:NAME\"|0|0",
+                "Leavers (deny serial:HEX)|0|0",
+                "We deny anonymous callers|0|0",
+                "grant/deny cert:NAME lines follow|0|0",
+                "deny list|0|0"
+            })
+    void otherCommentsAreAcceptedAndWholeStatementsInThemReported(String comment, int warnings, int notes)
+            throws Exception {
         Policy policy = parse("mode enforce\n#" + comment);
 
         assertThat(policy.hash()).isEqualTo(parse("mode enforce").hash());
@@ -181,6 +228,9 @@ final class PolicyParserTest {
     @ParameterizedTest
     @CsvSource({"02,every issuer", "02 of cert:typo,has no grant", "12345678901234567890,looks decimal"})
     void doubtfulSerialGetsAWarning(String serial, String warning) throws Exception {
-        assertThat(parse("deny serial:" + serial).denyWarnings()).singleElement().asString().contains(warning);
+        assertThat(parse("deny serial:" + serial).denyWarnings())
+                .singleElement()
+                .asString()
+                .contains(warning);
     }
 }

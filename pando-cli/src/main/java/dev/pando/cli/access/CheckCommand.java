@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Checks an access file, and prints its hash and any likely mistakes. Exits with 1 if a server would reject"
                     + " the file, or if a deny line names a certificate authority in the given certificate file."
- + " With a principal, also lists its grants. With a role and a resource, exits with 12"
+                    + " With a principal, also lists its grants. With a role and a resource, exits with 12"
                     + " unless the principal has that role, even if the file has `mode audit`.",
             "With --json: one object with hash, mode and warnings. A principal adds principal, serial, member, withdrawn"
                     + " and grants, each with line, role and resource. A role adds granted."

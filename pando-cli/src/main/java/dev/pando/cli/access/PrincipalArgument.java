@@ -62,7 +62,8 @@ final class PrincipalArgument {
 
     private static void rejectIfDenied(Principal authority, Policy policy) {
         if (policy.denies(authority)) {
-            throw new CommandException("a deny line matches the certificate authority " + TerminalText.escape(authority.name()) + " serial:" + authority.serial()
+            throw new CommandException("a deny line matches the certificate authority "
+                    + TerminalText.escape(authority.name()) + " serial:" + authority.serial()
                     + ", but does not withdraw the certificates that it has issued; deny each of those, or rotate the"
                     + " CA. If the line means another certificate, write 'deny serial:HEX of PRINCIPAL'");
         }

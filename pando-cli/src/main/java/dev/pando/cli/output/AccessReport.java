@@ -52,10 +52,10 @@ public final class AccessReport {
 
     private static JsonNode toJson(AccessStatus access) {
         ObjectNode node = Json.object()
-                        .put("mode", access.mode().toString())
-                        .put("hash", access.hash())
-                        .put("problem", access.problem())
-                        .put("denials", access.denials());
+                .put("mode", access.mode().toString())
+                .put("hash", access.hash())
+                .put("problem", access.problem())
+                .put("denials", access.denials());
         if (!access.certificateProblem().isEmpty()) {
             node.put("certificateProblem", access.certificateProblem());
         }

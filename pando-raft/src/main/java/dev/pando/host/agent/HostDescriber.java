@@ -60,7 +60,8 @@ final class HostDescriber {
                 replicas.size(),
                 freeSlots,
                 Optional.of(details),
-                Optional.of(provenance()), Optional.of(CertificateState.of(details.access())));
+                Optional.of(provenance()),
+                Optional.of(CertificateState.of(details.access())));
     }
 
     /** Returns the fleet's hosts. A host with replicas but no fleet names their members' hosts and its connections. */

@@ -208,7 +208,8 @@ final class OutgoingConnection {
          * fail the calls that were made after the change.
          */
         boolean checkForNewCredentials(CloseReason reason) {
-            boolean isRejection = reason.refusal() == Verdict.Code.CERTIFICATE || reason.refusal() == Verdict.Code.DENIED;
+            boolean isRejection =
+                    reason.refusal() == Verdict.Code.CERTIFICATE || reason.refusal() == Verdict.Code.DENIED;
             if (!isRejection || credentials == null) {
                 return false;
             }
@@ -246,7 +247,8 @@ final class OutgoingConnection {
                         CloseReason.Kind.PROTOCOL,
                         "The server at " + address + " is not a Pando member. " + e.getMessage());
             } catch (SSLException e) {
-                failure = tlsFailure(Objects.requireNonNull(context.tls()).credentials().explain(e, /* isServer= */ false));
+                failure = tlsFailure(
+                        Objects.requireNonNull(context.tls()).credentials().explain(e, /* isServer= */ false));
             } catch (TlsStreams.PlainTextException e) {
                 failure = tlsFailure(e.getMessage() + ".");
             } catch (IOException e) {

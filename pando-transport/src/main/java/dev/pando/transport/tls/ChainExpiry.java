@@ -53,6 +53,7 @@ public record ChainExpiry(String subject, long epochMs) {
 
     /** Returns a clause for messages, to follow words such as "the peer's". */
     public String describe() {
-        return "certificate for '" + subject + (hasPassed() ? "' expired on " : "' expires on ") + Instant.ofEpochMilli(epochMs);
+        return "certificate for '" + subject + (hasPassed() ? "' expired on " : "' expires on ")
+                + Instant.ofEpochMilli(epochMs);
     }
 }

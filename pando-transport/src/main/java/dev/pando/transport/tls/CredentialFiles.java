@@ -115,7 +115,10 @@ public final class CredentialFiles {
         ChainExpiry expiry = now.ownExpiry();
         if (expiry != null && !now.equals(expiring) && now.expiresWithin(EXPIRY_WARNING)) {
             expiring = now;
-            LOG.warn("TLS certificate expires soon: the {}. Renew it, or connections will fail. In use: {}.", expiry.describe(), now);
+            LOG.warn(
+                    "TLS certificate expires soon: the {}. Renew it, or connections will fail. In use: {}.",
+                    expiry.describe(),
+                    now);
         }
     }
 

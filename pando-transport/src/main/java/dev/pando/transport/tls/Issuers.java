@@ -34,7 +34,8 @@ final class Issuers {
     }
 
     /** Compares only names, because verifying with the keys of an unauthenticated peer could be made very costly. */
-    private static Optional<X509Certificate> namedIssuerOf(X509Certificate certificate, List<X509Certificate> presented) {
+    private static Optional<X509Certificate> namedIssuerOf(
+            X509Certificate certificate, List<X509Certificate> presented) {
         return presented.stream()
                 .filter(candidate -> isNamedAsIssuer(candidate, certificate))
                 .max(Comparator.comparing(ChainExpiry::endOf));

@@ -69,7 +69,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
             pkix.checkServerTrusted(chain, exchange, engine);
         } catch (CertificateException e) {
             String expected = engine.getPeerHost(); // null if the SPIFFE id suffices
-            throw expected != null && isTrusted(chain) ? roles.nameMismatch(chain[0], expected) : describe(chain, /* isOfServer= */ true, e);
+            throw expected != null && isTrusted(chain)
+                    ? roles.nameMismatch(chain[0], expected)
+                    : describe(chain, /* isOfServer= */ true, e);
         }
         roles.checkMember(chain[0]);
     }
@@ -90,8 +92,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
 
     /** Returns a sentence on why a peer may have rejected this side's chain, assuming that it trusts the same CAs. */
     String diagnoseOwn(X509Certificate[] chain, boolean isServer) {
-        String doubt = "passes this side's checks; the peer may not trust its issuer '" + chain[0].getIssuerX500Principal()
-                + (isServer ? "', or may expect another name" : "', or its clock may differ");
+        String doubt =
+                "passes this side's checks; the peer may not trust its issuer '" + chain[0].getIssuerX500Principal()
+                        + (isServer ? "', or may expect another name" : "', or its clock may differ");
         return "This side's certificate for '" + chain[0].getSubjectX500Principal() + "' "
                 + faults.find(chain, isServer).orElse(doubt) + ".";
     }

@@ -110,7 +110,9 @@ final class TlsTest {
 
     @Test
     void rejectedClientLearnsWhatIsWrongWithItsCertificate() throws InterruptedException {
-        assertRejected(tryConnect(NEXT_CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT), "the issuer 'CN=next authority' is unknown");
+        assertRejected(
+                tryConnect(NEXT_CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT),
+                "the issuer 'CN=next authority' is unknown");
     }
 
     @ParameterizedTest
@@ -260,6 +262,7 @@ final class TlsTest {
         };
         server = transport(serverFiles, "127.0.0.1").listen("127.0.0.1:0", replacing);
 
-        assertThat(tryConnect(CA.clientNamed("CN=old").in(directory, "a", CA), "127.0.0.1", CLIENT)).isNull();
+        assertThat(tryConnect(CA.clientNamed("CN=old").in(directory, "a", CA), "127.0.0.1", CLIENT))
+                .isNull();
     }
 }

@@ -40,7 +40,8 @@ final class CertificateProblemsTest {
     }
 
     static List<Arguments> faults() throws IOException {
-        Extension onlyServer = Extension.create(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+        Extension onlyServer = Extension.create(
+                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
         Extension noSigning = Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyAgreement));
         return List.of(
                 arguments("'CN=intermediate', which expired on", CA.memberOfIntermediate(inHours(-48))),
@@ -59,7 +60,8 @@ final class CertificateProblemsTest {
         SSLException alert = new SSLException("Received fatal alert: certificate_unknown");
 
         assertThatThrownBy(() -> SelfHandshake.run(client.dial("localhost"), server.accept()))
-                .isInstanceOfSatisfying(SSLException.class, e -> assertThat(server.explain(e, true)).contains(fault));
+                .isInstanceOfSatisfying(SSLException.class, e -> assertThat(server.explain(e, true))
+                        .contains(fault));
         assertThat(client.explain(alert, false)).contains(fault);
     }
 

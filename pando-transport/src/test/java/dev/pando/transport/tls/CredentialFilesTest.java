@@ -149,8 +149,7 @@ final class CredentialFilesTest {
         assertRejected(CA.issue("DNS:localhost").in(directory, "b", CA), "the peer presented a client certificate");
         assertRejected(CA.member().in(directory, "c", other), "is not signed by a certificate authority in ");
         Instant past = Instant.now().minus(Duration.ofDays(9));
-        assertRejected(
-                CA.issue(TestAuthority.keys("EC", 256), past, NAMES).in(directory, "d", CA), "d.crt expired on");
+        assertRejected(CA.issue(TestAuthority.keys("EC", 256), past, NAMES).in(directory, "d", CA), "d.crt expired on");
     }
 
     @Test

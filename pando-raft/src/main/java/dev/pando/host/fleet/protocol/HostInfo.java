@@ -52,7 +52,7 @@ public record HostInfo(
         int freeSlots,
         @Trailing Optional<HostDetails> extension,
         @Trailing Optional<Provenance> secondExtension,
- @Trailing Optional<CertificateState> certificates) {
+        @Trailing Optional<CertificateState> certificates) {
 
     /**
      * The value of {@link #problem} while a host's enrolment is proceeding normally. The wire format has no other sign
@@ -85,7 +85,8 @@ public record HostInfo(
                 page.replicas().size(),
                 ASSUMED_FREE_SLOTS,
                 Optional.empty(),
-                Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty());
     }
 
     public HostDetails details() {

@@ -185,7 +185,8 @@ final class ScriptedFleet implements Hosts {
                 /* replicas= */ 1,
                 /* freeSlots= */ 9,
                 Optional.of(details),
-                Optional.of(Provenance.NONE), Optional.empty());
+                Optional.of(Provenance.NONE),
+                Optional.empty());
     }
 
     private static List<RosterEntry> roster(String voters) {
