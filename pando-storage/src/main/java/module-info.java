@@ -9,6 +9,8 @@ module dev.pando.storage {
     exports dev.pando.storage;
     exports dev.pando.storage.directory;
     exports dev.pando.storage.offline;
+    exports dev.pando.storage.access to
+            dev.pando;
     exports dev.pando.storage.ancestry to
             dev.pando,
             dev.pando.testkit;

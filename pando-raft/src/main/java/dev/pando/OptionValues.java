@@ -62,6 +62,7 @@ final class OptionValues implements Cloneable {
     int maxProtocolLevel;
     int maxConnections; // 0 for the default
     boolean acceptMixedLog;
+    boolean allowNoPolicy;
     boolean rehearseFailover;
 
     @Nullable Duration removeSilentAfter;
@@ -124,6 +125,10 @@ final class OptionValues implements Cloneable {
         require(
                 !insecure || (accessFile == null && authorizer == null),
                 "With insecure() (--insecure), any caller can claim to be a member, so an access policy would protect nothing. Use TLS instead.");
+        require(
+                !allowNoPolicy || (accessFile == null && authorizer == null),
+                "allowNoPolicy() (--allow-no-policy) is only for a server without an access policy. Remove it, or"
+                        + " remove the policy.");
         if (witness) {
             checkWitness();
         }

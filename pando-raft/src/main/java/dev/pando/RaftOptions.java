@@ -424,6 +424,17 @@ public final class RaftOptions {
     }
 
     /**
+     * Lets a server without an access policy start although its last run enforced one, or join servers that all do.
+     * Every client then has all rights on this server. Needed for one start only.
+     *
+     * @throws IllegalArgumentException if an access file or an {@link Authorizer} is also set
+     * @since 0.5
+     */
+    public RaftOptions allowNoPolicy() {
+        return with(b -> b.allowNoPolicy = true);
+    }
+
+    /**
      * Replaces TCP with a custom transport, which all members and clients must use. Encryption, authentication and
      * connection limits are then the transport's job. Addresses remain {@code host:port}, but only the transport
      * interprets them: a member does not resolve them or restrict them to loopback. The listen address must name a
@@ -728,6 +739,15 @@ public final class RaftOptions {
      */
     public @Nullable Authorizer authorizer() {
         return current.authorizer;
+    }
+
+    /**
+     * Returns whether {@link #allowNoPolicy} is set.
+     *
+     * @since 0.5
+     */
+    public boolean allowsNoPolicy() {
+        return current.allowNoPolicy;
     }
 
     /** Returns the factory of the custom transport, or null for TCP. */

@@ -90,7 +90,10 @@ final class AccessStatusTest {
         String address = ports.address();
         // Creates a cluster of two, of which only one member restarts below.
         try (Member first = options.start(address)) {
-            options("b").join(ports.address(), List.of(first.self().address())).close();
+            options("b")
+                    .allowNoPolicy()
+                    .join(ports.address(), List.of(first.self().address()))
+                    .close();
         }
 
         try (Member alone = options.resume(address)) {

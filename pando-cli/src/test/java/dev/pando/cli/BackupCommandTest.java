@@ -28,7 +28,8 @@ final class BackupCommandTest {
                         + cluster.status().cluster() + " were written to " + file()
                         + " (8 bytes); `pando start --restore "
                         + file()
-                        + "` creates a new cluster from this backup, and so does `pando run` with that flag\n");
+                        + "` creates a new cluster from this backup, and so does `pando run` with that flag;"
+                        + " add the cluster's flags, such as --map and --access-file\n");
         assertThat(dir.resolve("b")).hasContent("a backup");
         assertThat(dir).isDirectoryNotContaining("glob:**.part");
     }

@@ -38,7 +38,7 @@ final class MemberCommandTest {
         assertThat(cli.out())
                 .isEqualTo(
                         "member 1a2b3c4d listens on 127.0.0.1:10240, cluster 00000000000000c100000000000000c2, data"
-                                + " in /d/1\nmember 1a2b3c4d closed; restart it with `pando resume` and the same data directory\n");
+                                + " in /d/1\nmember 1a2b3c4d closed; restart it with `pando resume` and the same data directory and flags\n");
     }
 
     @Test

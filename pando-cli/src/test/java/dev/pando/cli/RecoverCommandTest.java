@@ -34,7 +34,7 @@ final class RecoverCommandTest {
         assertThat(cli.out()).endsWith("""
                         move the other members' old directories away, and keep them: they may hold later writes
                         the old data was saved in /d.before-recovery
-                        this is now the only member of the new cluster 00000000000000d100000000000000d2: start it with its usual `pando run`, or with `pando resume --data /d --listen [HOST]:PORT` and the cluster's flags, such as --map; then join other members with empty data directories
+                        this is now the only member of the new cluster 00000000000000d100000000000000d2: start it with its usual `pando run`, or with `pando resume --data /d --listen [HOST]:PORT` and the cluster's flags, such as --map and --access-file; then join other members with empty data directories
                         """);
     }
 

@@ -102,7 +102,14 @@ final class WitnessCommandsTest {
                         "--access-file",
                         policy);
                 MemberInProcess open = MemberInProcess.run(
-                        "join", dir.resolve("o"), "--witness", "--via", a.address(), "--tls-dir", memberTls)) {
+                        "join",
+                        dir.resolve("o"),
+                        "--witness",
+                        "--allow-no-policy",
+                        "--via",
+                        a.address(),
+                        "--tls-dir",
+                        memberTls)) {
             // The client may only read, whether or not the witness that it contacts has the access file.
             for (String via : List.of(guarded.address(), open.address())) {
                 assertThat(cli.run("status", "--via", via, "--tls-dir", readerTls))

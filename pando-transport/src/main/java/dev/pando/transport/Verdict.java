@@ -25,6 +25,7 @@ public sealed interface Verdict {
      * @param descent the clusters from which its cluster was recovered
      * @param maxAppendBytes its size limit for a client's new appends; lower than {@code maxEntryBytes} if the cluster
      *     has or had a higher limit. Since 0.5
+     * @param waivesPolicyCheck whether a joining member need not ask if the cluster enforces an access policy. Since 0.5
      */
     record Welcome(
             int level,
@@ -35,7 +36,8 @@ public sealed interface Verdict {
             int priority,
             int electionTimeoutMs,
             Descent descent,
-            int maxAppendBytes)
+            int maxAppendBytes,
+            boolean waivesPolicyCheck)
             implements Verdict {
         /** Creates a welcome that allows appends of any size that the connection carries. */
         public Welcome(
@@ -56,7 +58,8 @@ public sealed interface Verdict {
                     priority,
                     electionTimeoutMs,
                     descent,
-                    maxEntryBytes);
+                    maxEntryBytes,
+                    /* waivesPolicyCheck= */ false);
         }
 
         /** Creates the welcome of a member whose cluster was not created by a recovery. */
@@ -88,7 +91,8 @@ public sealed interface Verdict {
                     priority,
                     electionTimeoutMs,
                     descent,
-                    maxAppendBytes);
+                    maxAppendBytes,
+                    waivesPolicyCheck);
         }
     }
 

@@ -97,7 +97,7 @@ public abstract class MemberCommand implements Callable<Integer> {
 
         @Override
         final String restartAdvice() {
-            return "restart it with `pando resume` and the same data directory";
+            return "restart it with `pando resume` and the same data directory and flags";
         }
     }
 

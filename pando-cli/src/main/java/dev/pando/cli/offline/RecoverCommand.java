@@ -415,11 +415,11 @@ public final class RecoverCommand implements Callable<Integer> {
         String group = replica.group();
         if (group == null && isClone) {
             return "run `pando resume --data " + data + " --listen [HOST]:PORT` with an address of its own and the"
-                    + " cluster's flags, such as --map, then join other members with empty data directories; give it no address of the old cluster";
+                    + " cluster's flags, such as --map and --access-file, then join other members with empty data directories; give it no address of the old cluster";
         }
         return group == null
                 ? "start it with its usual `pando run`, or with `pando resume --data " + data
-                        + " --listen [HOST]:PORT` and the cluster's flags, such as --map; then join other members with empty data directories"
+                        + " --listen [HOST]:PORT` and the cluster's flags, such as --map and --access-file; then join other members with empty data directories"
                 : "start the host, then add voters with "
                         + HostRecoveryReport.adviceToAddVoters(group, recovery, givesUpOld);
     }

@@ -32,6 +32,12 @@ public final class NetworkOptions {
     private @Nullable Path accessFile;
 
     @Option(
+            names = "--allow-no-policy",
+            description = "Start without --access-file although the last run enforced a policy, or the servers to join"
+                    + " all do. Every client then has all rights on this server.")
+    private boolean allowNoPolicy;
+
+    @Option(
             names = "--max-connections",
             paramLabel = "N",
             description = "Refuse clients beyond N, or earlier if open files run short. Default: 16384.")
@@ -56,7 +62,8 @@ public final class NetworkOptions {
                     + " could then act as a member; use TLS, for example with --tls-dir");
         }
         RaftOptions guarded = accessFile == null ? limited : limited.accessFile(accessFile);
-        RaftOptions options = insecure ? guarded.insecure() : guarded;
+        RaftOptions declared = allowNoPolicy ? guarded.allowNoPolicy() : guarded;
+        RaftOptions options = insecure ? declared.insecure() : declared;
         TlsOptions files = tls(placement);
         return files == null ? options : options.tls(files);
     }

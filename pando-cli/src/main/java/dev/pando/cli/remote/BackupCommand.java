@@ -65,7 +65,8 @@ public final class BackupCommand extends RemoteCommand {
     private String howToRestore() {
         return client.group() == null
                 ? "`pando start --restore " + file
-                        + "` creates a new cluster from this backup, and so does `pando run` with that flag"
+                        + "` creates a new cluster from this backup, and so does `pando run` with that flag;"
+                        + " add the cluster's flags, such as --map and --access-file"
                 : "`pando groups restore " + client.group() + " --from " + file + "` creates a group from this backup";
     }
 }

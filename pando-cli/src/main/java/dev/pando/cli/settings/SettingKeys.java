@@ -43,7 +43,7 @@ public final class SettingKeys {
 
     /** Member options that act once, discard data, or change the output that scripts read. */
     private static final Set<String> FLAG_ONLY =
-            Set.of("restore", "advance-index", "accept-mixed-log", "json", "help", CONFIG);
+            Set.of("restore", "advance-index", "accept-mixed-log", "allow-no-policy", "json", "help", CONFIG);
 
     /**
      * Flags that select or arrange groups. Their names are so general that a variable may well mean something else, such

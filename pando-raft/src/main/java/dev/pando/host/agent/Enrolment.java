@@ -70,6 +70,7 @@ final class Enrolment {
     private final HostGuard guard;
     private final RemoteQuorum remoteQuorum;
     private final FleetBootstrap bootstrap;
+    final FleetPolicyCheck policyCheck;
 
     /** Saves the {@link FormerMetadata}. It must succeed before the host gives up its replica. */
     private final Supplier<CompletableFuture<?>> saveMetadata;
@@ -110,6 +111,7 @@ final class Enrolment {
         this.async = async;
         this.remoteQuorum = new RemoteQuorum(resources);
         this.bootstrap = new FleetBootstrap(host, resources, async, this);
+        this.policyCheck = new FleetPolicyCheck(host, resources, hosts, async, this);
         this.nextRepairNanos = async.loop().nanoTime();
         this.seeds = Stream.concat(
                         resources.options().peers().stream(), resources.hostOptions().joinAddresses().stream())
@@ -222,6 +224,7 @@ final class Enrolment {
             return completedFuture(true);
         }
         return Census.take(hosts, others, other -> !other.hasFleet())
+                .thenCompose(census -> policyCheck.checkSeeds(census).thenApply(passed -> census))
                 .thenCompose(this::enterOrFormFleet)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -273,7 +276,10 @@ final class Enrolment {
     CompletableFuture<Boolean> meet(HostInfo other) {
         remoteQuorum.note(other.address(), other); // an inviting host may be one that this host has never heard of
         ClusterId before = fleet();
-        CompletableFuture<Boolean> prepared = screening.meet(other).thenCompose(mayFollow -> {
+        CompletableFuture<Boolean> checked = screening
+                .meet(other)
+                .thenCompose(mayFollow -> mayFollow ? policyCheck.checkMeeting(other) : completedFuture(false));
+        CompletableFuture<Boolean> prepared = checked.thenCompose(mayFollow -> {
             boolean leavesFleet = mayFollow && hasFleet() && other.succeeds(fleet());
             if (leavesFleet) {
                 return saveMetadata.get().thenApply(saved -> true);
@@ -489,7 +495,7 @@ final class Enrolment {
         }
     }
 
-    private void report(Throwable failure) {
+    void report(Throwable failure) {
         String latest = "The host is waiting for its fleet. " + Failures.messageOf(Failures.unchecked(failure));
         if (!latest.equals(obstacle)) {
             resources.log().warn("{}", latest);

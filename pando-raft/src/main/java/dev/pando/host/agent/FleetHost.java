@@ -60,6 +60,9 @@ public interface FleetHost {
 
     AccessStatus accessStatus();
 
+    /** Stops the host, and fails its start if that is still in flight. */
+    void fail(RuntimeException cause);
+
     /** Returns whether the cluster of a group's replica owns its name, as far as the host knows. */
     Standing standingOf(String group);
 

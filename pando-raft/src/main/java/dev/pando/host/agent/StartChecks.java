@@ -51,6 +51,14 @@ public final class StartChecks {
         return hostScreened;
     }
 
+    /**
+     * Fails if the host omits an access policy that the hosts in its options enforce. Entering the fleet has the same
+     * check, but would stop the host only after its start has returned.
+     */
+    public CompletableFuture<?> checkPolicy() {
+        return requests.run(agent.enrolment.policyCheck::checkAtStart);
+    }
+
     private CompletableFuture<Void> askOtherHosts() {
         CompletableFuture<?> metadataCheck = hostsToAsk().thenCompose(screening::meetAll);
         CompletableFuture<?> copyCheck = lookForOriginal.run();

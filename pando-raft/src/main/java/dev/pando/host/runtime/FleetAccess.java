@@ -43,6 +43,11 @@ record FleetAccess(HostRuntime host) implements FleetHost {
     }
 
     @Override
+    public void fail(RuntimeException cause) {
+        host.resources.fail.accept(cause);
+    }
+
+    @Override
     public boolean isDiskStalled() {
         return host.resources.watchdog.isDiskStalled();
     }

@@ -20,6 +20,7 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemoryBudgets;
+import dev.pando.runtime.env.PolicyRecord;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
@@ -86,14 +87,10 @@ final class HostResources {
             cleanup.push(summaries::close);
             log.scheduleSummaries(summaries);
             access = environment.access(options);
-            if (access.isEnabled()) {
-                EventLoop refresher = loop(LoopKind.NOTIFIER, "pando-host-access");
-                cleanup.push(refresher::close);
-                AccessLifecycle.refreshOn(refresher, access);
-            }
             String bind = toBind(listen);
             directory = openDirectory(dataDir(listen));
             cleanup.push(this::closeDirectory);
+            startAccessControl();
             diskBudget = environment.diskBudget(directory.path(), summaries);
             memory.heap().expect(directory.records().size());
             journal = options.isEphemeral()
@@ -127,6 +124,17 @@ final class HostResources {
         } catch (RuntimeException | Error e) {
             close();
             throw e;
+        }
+    }
+
+    private void startAccessControl() {
+        PolicyRecord policy = new PolicyRecord(environment.disk(), directory.path(), access, log);
+        policy.check(options);
+        policy.save();
+        if (access.isEnabled()) {
+            EventLoop refresher = loop(LoopKind.NOTIFIER, "pando-host-access");
+            cleanup.push(refresher::close);
+            AccessLifecycle.refreshOn(refresher, access, policy);
         }
     }
 

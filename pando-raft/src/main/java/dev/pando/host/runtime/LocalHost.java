@@ -78,8 +78,10 @@ public final class LocalHost implements Host, AccessControlled {
         Environment environment = MemberLauncher.pooledEnvironment(placed, hostOptions, listen, watch);
         LocalHost host = new LocalHost(HostRuntime.open(environment, placed, hostOptions, listen, groups));
         try {
+            CompletableFuture<?> checked =
+                    host.runtime.resources.fleet.startChecks().checkPolicy();
             await(
-                    watch.guard(host.runtime.resumed()),
+                    watch.guard(CompletableFuture.allOf(host.runtime.resumed(), checked)),
                     cause -> new InterruptedOperationException(
                             "The thread was interrupted while the host was starting. The host is stopped, and its port and"
                                     + " data directory are free.",

@@ -116,6 +116,11 @@ final class ReplicaEnvironment implements Environment {
     }
 
     @Override
+    public boolean isInFleet() {
+        return !host.directory.fleet().id().equals(ClusterId.UNKNOWN);
+    }
+
+    @Override
     public boolean fencesCopies() {
         return !host.fleet.isStandalone();
     }

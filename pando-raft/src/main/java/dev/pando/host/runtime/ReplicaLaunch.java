@@ -72,8 +72,8 @@ final class ReplicaLaunch {
         this.loop = loop;
         this.replica = replica;
         this.cluster = cluster;
-        this.options = groupOptions
-                .dataDir(host.directory.pathOf(replica))
+        RaftOptions declared = host.options.allowsNoPolicy() ? groupOptions.allowNoPolicy() : groupOptions;
+        this.options = declared.dataDir(host.directory.pathOf(replica))
                 .advertise(host.address)
                 .electionTimeout(Duration.ofMillis(host.options.electionTimeoutMs()));
         this.intent = intent;

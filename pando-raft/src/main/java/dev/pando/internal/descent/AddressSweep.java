@@ -31,6 +31,7 @@ public final class AddressSweep {
 
     private final EventLoop loop;
     private final Transport transport;
+    private final Hello hello;
     private final long timeoutNanos;
     private final Listener listener;
     private final Set<String> visited = new HashSet<>();
@@ -55,6 +56,12 @@ public final class AddressSweep {
 
     /** @param timeoutNanos how long to wait for each address */
     public AddressSweep(EventLoop loop, Transport transport, long timeoutNanos, Listener listener) {
+        this(loop, transport, Hello.client(ClusterId.UNKNOWN), timeoutNanos, listener);
+    }
+
+    /** @param hello the handshake of a client */
+    public AddressSweep(EventLoop loop, Transport transport, Hello hello, long timeoutNanos, Listener listener) {
+        this.hello = hello;
         this.loop = loop;
         this.transport = transport;
         this.timeoutNanos = timeoutNanos;
@@ -95,7 +102,7 @@ public final class AddressSweep {
         Probe(String address) {
             this.address = address;
             this.timeout = loop.schedule(timeoutNanos, this::end);
-            this.connection = transport.connect(address, Hello.client(ClusterId.UNKNOWN), this);
+            this.connection = transport.connect(address, hello, this);
         }
 
         void end() {

@@ -29,6 +29,7 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.env.PolicyRecord;
 import dev.pando.runtime.env.RollbackCheck;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.membership.DuplicateMemberCheck;
@@ -218,15 +219,16 @@ public final class MemberBootstrap {
         }
         AccessControl access = environment.access(options);
         long incarnation = environment.random();
-        ConnectionAcceptor acceptor = new ConnectionAcceptor(incarnation, config.highestLevel());
+        ConnectionAcceptor acceptor = new ConnectionAcceptor(incarnation, config.highestLevel(), access);
         Transport.Listening listening = bind(listen, acceptor);
         cleanup.push(listening::close);
         String advertised = ListenAddresses.toAdvertise(listen, listening.port(), options);
         Path path = dataDir(listening::port);
         MemberLoops loops = new MemberLoops(environment, "pando-" + listening.port(), options);
         cleanup.push(loops::close);
+        PolicyRecord policy = new PolicyRecord(environment.disk(), path, access, log);
         if (access.isEnabled() && environment.groupName() == null) {
-            AccessLifecycle.refreshOn(loops.newAccessLoop(environment, "pando-" + listening.port()), access);
+            AccessLifecycle.refreshOn(loops.newAccessLoop(environment, "pando-" + listening.port()), access, policy);
         }
         try {
             if (backup != null) {
@@ -234,6 +236,10 @@ public final class MemberBootstrap {
             }
             DataDirectory directory = open(path, intent, loops.preallocator);
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
+            policy.check(options);
+            if (backup != null) {
+                save(policy); // the restored data stays, even if this start fails
+            }
             Identity resolved =
                     new IdentityResolver(environment, options, log).identify(directory, intent, advertised, via);
             Identity identity = EarlierOptions.record(resolved, config, environment.groupName() != null);
@@ -251,6 +257,7 @@ public final class MemberBootstrap {
             if (!identity.equals(directory.identity().orElseThrow())) {
                 directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
             }
+            save(policy);
             if (environment.watchesDataDirectory()) {
                 directory.checkInPlace(); // records which files are in use
             }
@@ -293,6 +300,14 @@ public final class MemberBootstrap {
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());
             throw e;
+        }
+    }
+
+    private void save(PolicyRecord policy) {
+        if (environment.groupName() == null) {
+            policy.save();
+        } else {
+            policy.leaveToHost();
         }
     }
 

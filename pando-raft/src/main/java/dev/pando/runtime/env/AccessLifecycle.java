@@ -45,7 +45,7 @@ public final class AccessLifecycle {
     public static void refreshDuringStart(EventLoop loop, RaftOptions options, Environment environment) {
         boolean isOnHost = environment.groupName() != null; // a host refreshes for all its replicas
         if (options.accessFile() != null && !isOnHost) {
-            refreshOn(loop, environment.access(options));
+            repeat(loop, environment.access(options)::refresh);
         }
     }
 
@@ -74,10 +74,17 @@ public final class AccessLifecycle {
      * Refreshes periodically until the loop is closed. While other work holds the loop, a right that has been withdrawn
      * stays in force.
      */
-    public static void refreshOn(EventLoop loop, AccessControl access) {
-        loop.schedule(INTERVAL_NANOS, () -> {
+    public static void refreshOn(EventLoop loop, AccessControl access, PolicyRecord record) {
+        repeat(loop, () -> {
             access.refresh();
-            refreshOn(loop, access);
+            record.update();
+        });
+    }
+
+    private static void repeat(EventLoop loop, Runnable refresh) {
+        loop.schedule(INTERVAL_NANOS, () -> {
+            refresh.run();
+            repeat(loop, refresh);
         });
     }
 }

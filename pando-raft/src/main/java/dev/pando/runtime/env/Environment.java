@@ -101,6 +101,11 @@ public interface Environment extends AutoCloseable {
         return false;
     }
 
+    /** Whether the member's host belongs to a fleet. */
+    default boolean isInFleet() {
+        return false;
+    }
+
     Transport transport();
 
     /** The Raft core's limits. The tick length and the election timeout come from the member's options instead. */

@@ -10,6 +10,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.peer.StatusProbe;
@@ -234,6 +235,7 @@ final class JoinProcedure {
         private @Nullable Connection connection;
         private EventLoop.@Nullable Timer timeout;
         private @Nullable ClusterChoice choice;
+        private @Nullable PolicySurvey survey;
         private final long startNanos = node.loop().nanoTime();
         private boolean isFinished;
 
@@ -253,6 +255,9 @@ final class JoinProcedure {
             isFinished = true;
             if (choice != null) {
                 choice.cancel();
+            }
+            if (survey != null) {
+                survey.cancel();
             }
             if (timeout != null) {
                 timeout.cancel();
@@ -288,7 +293,7 @@ final class JoinProcedure {
                     && resources.environment().groupName() == null) {
                 choose(opened, welcome);
             } else {
-                enter(opened, welcome);
+                checkPolicy(opened, welcome);
             }
         }
 
@@ -298,12 +303,36 @@ final class JoinProcedure {
             choice = new ClusterChoice(
                     node.loop(), transport, address, welcome, handshakeNanos, successors, objection -> {
                         if (objection == null) {
-                            enter(opened, welcome);
+                            checkPolicy(opened, welcome);
                         } else {
                             fail(objection.detail(), null);
                         }
                     });
             choice.start(admission.via());
+        }
+
+        /** Precedes the request, so that a rejected member gets no data and changes no membership. */
+        private void checkPolicy(Connection opened, Verdict.Welcome welcome) {
+            if (welcome.waivesPolicyCheck() || !PolicySurvey.isNeeded(node, resources)) {
+                enter(opened, welcome);
+                return;
+            }
+            survey = new PolicySurvey(node, resources, welcome.cluster(), result -> {
+                switch (result) {
+                    case NOT_ALL_ENFORCE -> enter(opened, welcome);
+                    case NO_RESPONSE ->
+                        fail(
+                                "It did not report whether it enforces an access policy, and this member has none. "
+                                        + PolicyRequirement.REMEDY,
+                                null);
+                    case ALL_ENFORCE -> {
+                        stop();
+                        lifecycle.joinRejected("This server has no access policy, but all members that respond"
+                                + " enforce one. " + PolicyRequirement.REMEDY);
+                    }
+                }
+            });
+            survey.start(address);
         }
 
         private void enter(Connection opened, Verdict.Welcome welcome) {

@@ -1,6 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.Roster;
+import dev.pando.access.AccessControl;
 import dev.pando.access.Caller;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
@@ -8,6 +9,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.channel.ClientShare;
 import dev.pando.internal.channel.ClientShare.Resource;
+import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.recovery.RecoveryGuard;
 import dev.pando.runtime.session.ClientConnection;
@@ -29,13 +31,15 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionAcceptor implements Transport.Acceptor {
     private final long incarnation;
     private final int highestLevel;
+    private final AccessControl access;
     private volatile @Nullable RaftNode node;
 
     /**
      * @param incarnation the random id of this process
      * @param highestLevel the highest protocol level that this member supports
      */
-    public ConnectionAcceptor(long incarnation, int highestLevel) {
+    public ConnectionAcceptor(long incarnation, int highestLevel, AccessControl access) {
+        this.access = access;
         this.highestLevel = highestLevel;
         this.incarnation = incarnation;
     }
@@ -70,6 +74,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     /** A connection between members carries any entry, so that their limits may differ. */
     private Verdict.Welcome welcome(RaftNode target, Hello hello) {
         boolean isMember = hello.isOfMember();
+        boolean isApplicant = isMember && hello.sender() == null;
         return new Verdict.Welcome(
                 target.components().level.highest(),
                 target.cluster(),
@@ -79,7 +84,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                 target.config().options().priority(),
                 target.config().electionTimeoutMs(),
                 target.descent(),
-                isMember ? LogEntry.MAX_PAYLOAD_BYTES : target.config().maxEntryBytes());
+                isMember ? LogEntry.MAX_PAYLOAD_BYTES : target.config().maxEntryBytes(),
+                isApplicant && !PolicyRequirement.enforces(access.status()));
     }
 
     private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {

@@ -43,8 +43,12 @@ public final class StatusProbe implements ConnectionHandler {
             Consumer<Result> onResult) {
         this.onResult = onResult;
         this.timeout = loop.schedule(timeoutNanos, () -> finish(null, "There was no response in time."));
-        Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 0, 0, incarnation);
-        this.connection = transport.connect(address, hello, LoopHandlers.on(loop, this));
+        this.connection = transport.connect(address, hello(incarnation), LoopHandlers.on(loop, this));
+    }
+
+    /** Returns the handshake of a client that needs no grant to see the status, because it is a member's process. */
+    public static Hello hello(long incarnation) {
+        return new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 0, 0, incarnation);
     }
 
     /** Ends the probe without calling back. */

@@ -2,6 +2,7 @@ package dev.pando.runtime.repair;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.peer.LoopHandlers;
@@ -70,7 +71,9 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
                     Verdict.Code.CLOSED,
                     "Member " + member.brief() + " is still starting: its log is being repaired. Retry later.");
         }
-        return new Verdict.Welcome(highestLevel, cluster, member, 0, incarnation, 0);
+        // No member can join through this one, so a check of the policy would be pointless.
+        return new Verdict.Welcome(
+                highestLevel, cluster, member, 0, incarnation, 0, 0, Descent.NONE, 0, /* waivesPolicyCheck= */ true);
     }
 
     @Override

@@ -47,6 +47,9 @@ final class ConfiguredOptions {
         if (properties.rehearseFailover()) {
             options = options.rehearseFailover();
         }
+        if (properties.allowNoPolicy()) {
+            options = options.allowNoPolicy();
+        }
         if (properties.acceptMixedLog()) {
             options = options.acceptMixedLog();
         }

@@ -20,7 +20,10 @@ final class PandoFailureAnalyzer extends AbstractFailureAnalyzer<RaftException> 
     }
 
     private static @Nullable String action(RaftException cause) {
-        if (cause instanceof InvalidDataException) {
+        if (String.valueOf(cause.getMessage()).contains("allowNoPolicy()")) {
+            return "Set pando.access-file, or define an Authorizer bean. To give every client all rights instead, start"
+                    + " once with pando.allow-no-policy=true.";
+        } else if (cause instanceof InvalidDataException) {
             return "For a new member: list the cluster's members in pando.peers, or start the first once with"
                     + " pando.found=true and the others with pando.join=HOST:PORT of a running member. For an existing member: check that"
                     + " pando.data-dir is the right directory and is mounted, and that the application has the"

@@ -53,6 +53,8 @@ import org.springframework.util.unit.DataSize;
  *     still exist, but their calls fail.
  * @param rehearseFailover Whether to shorten the first failover by loading its code in advance, which takes about
  *     0.5 s of CPU time once per JVM.
+ * @param allowNoPolicy Whether to start without an access policy although the last run enforced one, or the members to
+ *     join all do. Every client then has all rights on this member.
  * @apiNote Application API.
  * @since 0.1
  */
@@ -85,11 +87,74 @@ public record PandoProperties(
         @DefaultValue List<String> peers,
         @Nullable Path accessFile,
         @DefaultValue("false") boolean witness,
-        @DefaultValue("false") boolean rehearseFailover) {
+        @DefaultValue("false") boolean rehearseFailover,
+        @DefaultValue("false") boolean allowNoPolicy) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
     public PandoProperties {}
+
+    /** Creates properties without {@code allowNoPolicy}. */
+    public PandoProperties(
+            boolean enabled,
+            String listen,
+            @Nullable String advertise,
+            @Nullable Path dataDir,
+            List<String> join,
+            boolean found,
+            @Nullable Tls tls,
+            boolean insecure,
+            boolean readReplica,
+            int priority,
+            boolean leaveOnStop,
+            @Nullable Duration electionTimeout,
+            @Nullable Duration joinTimeout,
+            @Nullable Duration appendTimeout,
+            @Nullable DataSize maxEntrySize,
+            List<String> maps,
+            List<String> counters,
+            List<String> locks,
+            List<String> elections,
+            List<String> queues,
+            boolean acceptMixedLog,
+            @Nullable Integer maxConnections,
+            @Nullable DataSize retainSize,
+            @Nullable Duration retainAge,
+            List<String> peers,
+            @Nullable Path accessFile,
+            boolean witness,
+            boolean rehearseFailover) {
+        this(
+                enabled,
+                listen,
+                advertise,
+                dataDir,
+                join,
+                found,
+                tls,
+                insecure,
+                readReplica,
+                priority,
+                leaveOnStop,
+                electionTimeout,
+                joinTimeout,
+                appendTimeout,
+                maxEntrySize,
+                maps,
+                counters,
+                locks,
+                elections,
+                queues,
+                acceptMixedLog,
+                maxConnections,
+                retainSize,
+                retainAge,
+                peers,
+                accessFile,
+                witness,
+                rehearseFailover,
+                false);
+    }
 
     /** Creates properties of a full member without an access file or a failover rehearsal. */
     public PandoProperties(

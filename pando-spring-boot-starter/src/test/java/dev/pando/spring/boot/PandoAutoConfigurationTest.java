@@ -104,6 +104,20 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void droppingThePolicyNeedsAllowNoPolicy(@TempDir Path data) {
+        ApplicationContextRunner open = application().withPropertyValues("pando.found=true", "pando.data-dir=" + data);
+        open.withBean(Authorizer.class, () -> (principal, role, group, machine) -> false)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        open.run(context -> assertThat(new PandoFailureAnalyzer()
+                        .analyze(context.getStartupFailure())
+                        .getAction())
+                .contains("pando.access-file", "pando.allow-no-policy"));
+        open.withPropertyValues("pando.allow-no-policy=true")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void authorizerBeanAlsoAppliesToTheApplicationsOwnOptions() {
         application()
                 .withPropertyValues("pando.found=true")

@@ -7,6 +7,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.custom.CustomLogOpener;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.snapshot.format.SnapshotNames;
@@ -107,7 +108,7 @@ final class AsideCopy {
     /** Returns the entries to copy. The identity comes last, so that no member starts in an unfinished copy. */
     private List<String> names() throws IOException {
         List<String> names = new ArrayList<>(DivergenceMarkers.names(disk, directory));
-        names.addAll(List.of(GROUPS, CustomLogOpener.FOLDER, IDENTITY));
+        names.addAll(List.of(PolicyMarker.NAME, GROUPS, CustomLogOpener.FOLDER, IDENTITY));
         names.retainAll(disk.list(directory));
         return names;
     }

@@ -66,6 +66,11 @@ public final class SimulatedHost {
         return hasCopiedDisk;
     }
 
+    /** Replaces the host's Raft options by a change of the common ones, from the next start. */
+    void tune(UnaryOperator<RaftOptions> change) {
+        options = change.apply(hosts.options().host().dataDir(dataDir()));
+    }
+
     /** Sets the hosts with which to form a fleet, from the next start. */
     void setPeers(List<String> peers) {
         options = options.peers(peers);

@@ -165,6 +165,7 @@ final class UnlistedMembersTest {
         for (SimulatedMachine other : unlisted) {
             cluster.restart(other, options -> options.authorizer((principal, role, group, machine) -> false));
         }
+        peers.configure(first, options -> options.authorizer((principal, role, group, machine) -> false));
         peers.wipe(first);
 
         peers.run(first);

@@ -30,6 +30,8 @@ public final class Handshake {
     /** Likewise follows the reason of a rejection that has the code of {@code CERTIFICATE}. */
     private static final int DENIED = 2;
 
+    private static final int WAIVES_POLICY_CHECK = 1;
+
     private static final byte[] MAGIC = "PANDO\r\n\0".getBytes(StandardCharsets.US_ASCII);
 
     private Handshake() {}
@@ -88,7 +90,7 @@ public final class Handshake {
 
     /** Omits the trailing fields that have their default values. */
     private static void writeOptionalFields(Verdict.Welcome welcome, Output out) throws IOException {
-        boolean hasAppendLimit = welcome.maxAppendBytes() != welcome.maxEntryBytes();
+        boolean hasAppendLimit = welcome.maxAppendBytes() != welcome.maxEntryBytes() || welcome.waivesPolicyCheck();
         if (hasAppendLimit
                 || welcome.electionTimeoutMs() != 0
                 || !welcome.descent().isEmpty()) {
@@ -99,6 +101,9 @@ public final class Handshake {
             out.u32(welcome.maxAppendBytes());
         } else {
             DescentField.write(welcome.descent(), out);
+        }
+        if (welcome.waivesPolicyCheck()) {
+            out.u8(WAIVES_POLICY_CHECK);
         }
     }
 
@@ -183,7 +188,8 @@ public final class Handshake {
                 in.u8(),
                 in.remaining() < Integer.BYTES ? 0 : in.u31(),
                 DescentField.read(in),
-                maxAppendBytes(in, maxEntryBytes));
+                maxAppendBytes(in, maxEntryBytes),
+                waivesPolicyCheck(in));
         if (welcome.level() < hello.minLevel() || welcome.level() > hello.maxLevel()) {
             throw new WireFormatException("The peer chose protocol level " + welcome.level() + "; "
                     + levels(hello.minLevel(), hello.maxLevel()) + " had been offered.");
@@ -194,6 +200,11 @@ public final class Handshake {
     private static int maxAppendBytes(Input in, int maxEntryBytes) throws WireFormatException {
         int stated = in.remaining() < Integer.BYTES ? 0 : in.u31();
         return stated == 0 ? maxEntryBytes : Math.min(stated, maxEntryBytes);
+    }
+
+    private static boolean waivesPolicyCheck(Input in) throws WireFormatException {
+        int stated = in.remaining() == 0 ? 0 : in.u8();
+        return stated == WAIVES_POLICY_CHECK;
     }
 
     private static int maxEntryBytes(Input in) throws WireFormatException {

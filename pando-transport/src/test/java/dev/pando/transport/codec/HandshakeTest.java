@@ -50,11 +50,23 @@ final class HandshakeTest {
 
     @Test
     void aWelcomeStatesALowerAppendLimitAfterTheFieldsThatOlderVersionsRead() throws WireFormatException {
-        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 4);
+        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 4, false);
         byte[] content = content(Handshake.encode(welcome));
 
         assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(welcome);
         assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length - Integer.BYTES)))
+                .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300));
+    }
+
+    @Test
+    void aWelcomeWaivesThePolicyCheckOnlyIfItsLastFieldSaysSo() throws WireFormatException {
+        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 5, true);
+        byte[] content = content(Handshake.encode(welcome));
+
+        assertThat(Handshake.decodeVerdict(OFFER, content))
+                .isEqualTo(welcome.atLevel(1))
+                .isEqualTo(welcome);
+        assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length - 1)))
                 .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300));
     }
 

@@ -1,0 +1,26 @@
+package dev.pando.runtime.env;
+
+import dev.pando.AccessStatus;
+import dev.pando.RaftOptions;
+
+/**
+ * A server without an access policy gives every client all rights, and clients fail over to it by themselves. A server
+ * whose options omit the policy must therefore not take the place of one that enforced it, nor join such servers. This
+ * class has the terms that those checks share. Stateless.
+ */
+public final class PolicyRequirement {
+    public static final String REMEDY = "Start it with accessFile() (--access-file) or authorizer(). To give every"
+            + " client all rights instead, start it once with allowNoPolicy() (--allow-no-policy).";
+
+    private PolicyRequirement() {}
+
+    /** Audit mode does not count, so that an operator can back out of a first policy. */
+    public static boolean enforces(AccessStatus server) {
+        return server.mode() == AccessStatus.Mode.ENFORCE || server.mode() == AccessStatus.Mode.CUSTOM;
+    }
+
+    /** Returns whether a server has no policy, and its options do not declare that to be intended. */
+    public static boolean isOmitted(AccessStatus server, RaftOptions options) {
+        return server.mode() == AccessStatus.Mode.OFF && !options.allowsNoPolicy();
+    }
+}

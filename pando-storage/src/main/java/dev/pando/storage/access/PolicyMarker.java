@@ -1,0 +1,44 @@
+package dev.pando.storage.access;
+
+import dev.pando.storage.Disk;
+import dev.pando.storage.files.HostLayout;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The empty file that says that a member or host last enforced an access policy. It needs no data block, a crash cannot
+ * tear it, and earlier releases ignore it. The caller must hold the directory's lock to change it.
+ *
+ * @param directory the server's data directory
+ */
+public record PolicyMarker(Disk disk, Path directory) {
+    public static final String NAME = "policy-enforced";
+
+    public boolean exists() throws IOException {
+        return disk.exists(directory.resolve(NAME));
+    }
+
+    /** Returns whether the directory is a replica's, opened outside its host, and that host has the marker. */
+    public boolean existsOnHost() throws IOException {
+        Path host = HostLayout.hostOf(disk, directory);
+        return host != null && new PolicyMarker(disk, host).exists();
+    }
+
+    /** Durably creates the marker. The directory must have an identity, or it would no longer count as empty. */
+    public void create() throws IOException {
+        if (!exists()) {
+            try (Disk.File file = disk.create(directory.resolve(NAME))) {
+                file.sync();
+            }
+        }
+        disk.syncDirectory(directory); // an earlier process may have died before this fsync
+    }
+
+    /** Durably deletes the marker, if it exists. */
+    public void delete() throws IOException {
+        if (exists()) {
+            disk.delete(directory.resolve(NAME));
+            disk.syncDirectory(directory);
+        }
+    }
+}

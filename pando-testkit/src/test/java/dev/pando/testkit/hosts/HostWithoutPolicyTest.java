@@ -1,0 +1,132 @@
+package dev.pando.testkit.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.JoinException;
+import dev.pando.RaftOptions;
+import dev.pando.StartException;
+import dev.pando.client.hosts.HostRequests;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.host.fleet.protocol.Request;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A host whose options omit the access policy must not open a fleet or a group that enforces one. */
+@Tag("slow")
+final class HostWithoutPolicyTest {
+    private static final UnaryOperator<RaftOptions> ENFORCING =
+            options -> options.authorizer((principal, role, group, machine) -> true);
+
+    private final FleetScenario fleet = new FleetScenario(3, /* seed= */ 1);
+    private final List<SimulatedHost> first = List.copyOf(fleet.hosts());
+
+    private void form() {
+        for (SimulatedHost host : first) {
+            host.tune(ENFORCING);
+            host.setPeers(HostScenario.addresses(first));
+            fleet.restart(host);
+        }
+        fleet.awaitEnrolled(first);
+        fleet.create("orders");
+    }
+
+    private SimulatedHost newJoiner() {
+        SimulatedHost host = fleet.hosts.add();
+        host.configure(options -> options.join(first.get(0).address()));
+        return host;
+    }
+
+    private void assertStops(SimulatedHost host) {
+        assertThat(host.start()).isNull();
+        fleet.eventually(() -> !host.isUp(), "the host to stop");
+        assertThat(host.failure()).isInstanceOf(JoinException.class).hasMessageContaining("--access-file");
+        assertThat(host.lastMember(FleetScenario.METADATA)).isNull();
+    }
+
+    @Test
+    void aJoiningHostStopsAlsoWhileAnotherIsDown() {
+        form();
+        first.get(2).crash();
+
+        assertStops(newJoiner());
+
+        assertThat(fleet.state().hosts()).hasSize(3);
+    }
+
+    @Test
+    void aWipedHostStopsWhenTheFleetClaimsIt() {
+        form();
+        SimulatedHost wiped = first.get(2);
+        fleet.wipe(wiped);
+        wiped.tune(UnaryOperator.identity());
+
+        assertThat(wiped.start()).isNull();
+
+        fleet.eventually(() -> !wiped.isUp(), "the host to stop");
+        assertThat(wiped.failure()).hasMessageContaining("--access-file");
+    }
+
+    @Test
+    void aFleetThatOneHostHasOpenedAdmitsOthersAndGivesThemReplicas() {
+        form();
+        SimulatedHost declared = newJoiner();
+        declared.tune(RaftOptions::allowNoPolicy);
+        fleet.restart(declared);
+        fleet.awaitEnrolled(List.of(declared));
+        fleet.runFor(2_000);
+
+        SimulatedHost next = newJoiner();
+        fleet.restart(next);
+
+        fleet.awaitEnrolled(List.of(next));
+        fleet.join(next, "orders", first.get(0));
+    }
+
+    @Test
+    void anInvitedHostThatHasGroupsDeclinesAndKeepsServing() {
+        form();
+        SimulatedHost standalone = fleet.addHost();
+        fleet.start(standalone, "own");
+        HostRequests requests = fleet.requests();
+        HostInfo inviter = fleet.await(requests.call(first.get(0).address(), new Request.Describe()));
+
+        assertThat(fleet.failureOf(requests.call(standalone.address(), new Request.Enrol(inviter))))
+                .hasMessageContaining("--access-file");
+
+        fleet.append(standalone, "own", "entry");
+        assertThat(standalone.runtime().fleet()).isEmpty();
+    }
+
+    @Test
+    void aStandaloneHostJoinsAGroupOnlyWithTheOption() {
+        SimulatedHost guarded = first.get(0);
+        SimulatedHost open = first.get(1);
+        guarded.tune(options -> options.authorizer((principal, role, group, machine) -> false));
+        first.forEach(fleet::restart);
+        fleet.start(guarded, "orders");
+
+        assertThat(fleet.failureOf(open.runtime().join("orders", List.of(guarded.address()))))
+                .hasMessageContaining("all members that respond enforce one");
+
+        open.kill();
+        open.tune(RaftOptions::allowNoPolicy);
+        fleet.restart(open);
+        fleet.join(open, "orders", guarded);
+    }
+
+    @Test
+    void restartingWithoutThePolicyNeedsTheOption() {
+        form();
+        SimulatedHost host = first.get(2);
+        host.crash();
+        host.tune(UnaryOperator.identity());
+
+        assertThat(host.start()).isInstanceOf(StartException.class).hasMessageContaining("its last run");
+
+        host.tune(RaftOptions::allowNoPolicy);
+        fleet.restart(host);
+        fleet.assertIntact("orders");
+    }
+}
