@@ -68,7 +68,6 @@ final class AccessMatrixTest {
     private static final String WRITE = "write " + ADMIN;
     private static final String READ = "read " + WRITE;
     private static final String MONITOR = "monitor " + READ;
-    private static final String ANY_ADMIN = "other-admin " + ADMIN;
     private static final String ANY_ROLE = "other-admin " + MONITOR;
 
     /** Responses, and the packets that need a member's handshake. */
@@ -213,12 +212,12 @@ final class AccessMatrixTest {
         rows.put(new HostPacket.Locate(GROUP), MONITOR);
         rows.put(new HostPacket.ListReplicas(""), ANY_ROLE);
         rows.put(new HostPacket.FleetMessage(ByteBuffer.allocate(8_192)), ANY_ROLE);
-        rows.put(new HostPacket.Upload(-1, 1, ByteBuffer.allocate(1)), ANY_ADMIN);
+        rows.put(new HostPacket.Upload(-1, 1, ByteBuffer.allocate(1)), FLEET_ADMIN);
         rows.put(new HostPacket.Located(NO_CLUSTER, false, List.of()), NO_CLIENT);
         rows.put(new HostPacket.ReplicaPage("a:1", List.of(), List.of(), true), NO_CLIENT);
         rows.put(HostPacket.Operated.DONE, NO_CLIENT);
         for (Operation operation : Operation.values()) {
-            rows.put(operate(operation), ADMIN);
+            rows.put(operate(operation), operation == Operation.RESTORE ? FLEET_ADMIN : ADMIN);
         }
     }
 
@@ -237,7 +236,7 @@ final class AccessMatrixTest {
         rows.put(new Request.Find(GROUP), MONITOR);
         rows.put(new Request.Wake(GROUP), MONITOR);
         rows.put(new Request.Follow(1, Optional.empty(), 0), MONITOR);
-        rows.put(new Request.Keep(-1), ANY_ADMIN);
+        rows.put(new Request.Keep(-1), FLEET_ADMIN);
         rows.put(new Request.Untrash(GROUP, NO_CLUSTER), ADMIN);
         rows.put(new Request.Commit(new Command.Cancel(1)), ADMIN);
         rows.put(new Request.Unfence(NO_MEMBER), FLEET_ADMIN);
@@ -267,8 +266,8 @@ final class AccessMatrixTest {
         for (Goal.Kind kind : Goal.Kind.values()) {
             String allowed =
                     switch (kind) {
-                        case CREATE, ENSURE, RESTORE, DELETE, DELETE_CLUSTER -> ADMIN;
-                        case DRAIN, REBALANCE, REPLACE -> FLEET_ADMIN;
+                        case CREATE, ENSURE, DELETE, DELETE_CLUSTER -> ADMIN;
+                        case RESTORE, DRAIN, REBALANCE, REPLACE -> FLEET_ADMIN;
                     };
             addGoal(Goal.creation(kind, List.of("team-a-new"), 1), allowed);
         }

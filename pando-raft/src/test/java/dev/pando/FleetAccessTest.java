@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class FleetAccessTest {
     private static final long CREATION_OF_B1 = 1;
     private static final long CREATION_OF_A1 = 2;
-    private static final long NEXT_OPERATION = 3;
 
     /** A policy in which team A has no role on its groups. */
     private static final String WITHOUT_A = """
@@ -95,7 +94,7 @@ final class FleetAccessTest {
     @Test
     void aTeamManagesItsOwnGroupsWithoutAnyDenial() throws IOException {
         Groups groups = teamA.groups();
-        groups.restore(Map.of("a-2", backUp()), 1, 0);
+        ops.restore(Map.of("a-2", backUp()), 1, 0);
 
         assertThat(groups.ensure(List.of("a-1", "a-2"), 2)).containsExactly("a-2");
         assertThat(teamA.group("a-2").machine(WordCount.TYPE).submit("word")).isEqualTo(2);
@@ -177,21 +176,18 @@ final class FleetAccessTest {
     }
 
     @Test
-    void aTeamCannotUseAnotherTeamsUpload() throws IOException {
+    void aTeamCanRestoreNeitherItsBackupNorAnOperatorsUpload() throws IOException {
         long uploadId = 5;
         Path backup = backUp();
         HostPacket.Upload upload = new HostPacket.Upload(uploadId, 0, ByteBuffer.wrap(Files.readAllBytes(backup)));
         HostRequests teamB = servers.requests("b");
-        servers.requests("a").upload(firstHost, upload).join();
+        servers.requests("ops").upload(firstHost, upload).join();
 
-        assertDenied(teamB.upload(firstHost, upload));
-        assertDenied(teamB.call(firstHost, new Request.Keep(uploadId)));
+        assertDenied(() -> teamA.groups().restore(Map.of("a-2", backup), 1, 0), "lacks the role 'admin' on */*");
         assertDenied(teamB.operate(
                 firstHost, new Operate(uploadId, Operation.RESTORE, "b-2", ClusterId.UNKNOWN, null, List.of())));
         Goal restore = Goal.restore(Map.of("b-2", new Goal.Upload(uploadId, List.of(firstHost), 0)), 1);
-        teamB.call(firstHost, new Request.Commit(new Command.Submit(-5, restore)))
-                .join();
-        assertThat(ops.follow(NEXT_OPERATION).message()).contains("the sender of the backup lacks the role");
+        assertDenied(teamB.call(firstHost, new Request.Commit(new Command.Submit(-5, restore))));
     }
 
     @Test

@@ -87,7 +87,7 @@ final class AdminServer implements Transport.Acceptor {
         this.uploads = new Uploads(uploadLoop, resources.environment.disk(), resources.directory.path(), resources.log);
         this.fleet = resources.fleet;
         this.steps = new ReplicaOperations(host, uploads);
-        this.operations = new OperationTable(loop, resources.address, steps::runForCaller);
+        this.operations = new OperationTable(loop, resources.address, steps::run);
         this.rules = new HostRules(fleet::state, reports::isKnownHost);
     }
 
@@ -182,7 +182,7 @@ final class AdminServer implements Transport.Acceptor {
             waiting.put(channel, operate.group());
             enqueue(loop, channel, () -> operations.submit(operate, caller, channel::respond));
         } else if (packet instanceof HostPacket.Upload upload) {
-            enqueue(uploadLoop, channel, () -> channel.respond(uploads.write(upload, caller)));
+            enqueue(uploadLoop, channel, () -> channel.respond(uploads.write(upload)));
         } else {
             channel.close();
         }
@@ -241,7 +241,7 @@ final class AdminServer implements Transport.Acceptor {
                     },
                     listingLoop);
         } else if (request instanceof Request.Keep keep) {
-            response = CompletableFuture.supplyAsync(() -> uploads.keep(keep.upload(), caller), uploadLoop);
+            response = CompletableFuture.supplyAsync(() -> uploads.keep(keep.upload()), uploadLoop);
         } else if (request instanceof Request.Find find && fleet.isStandalone()) {
             response = completedFuture(reports.locateWithoutFleet(find.group()));
         } else {

@@ -15,19 +15,17 @@ import dev.pando.host.fleet.protocol.Request;
 import dev.pando.transport.HostPacket;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Checks that a caller has the role that its request to a host needs. {@link AdminServer} calls it for each request. A
  * check throws {@link AccessDeniedException} unless the request may proceed, and a request without a rule is denied.
  * Thread-safe.
  *
- * <p>The administrator of one group must not affect others. A request that refers to a foreign address, cluster or
- * upload therefore needs the admin role on the whole fleet. Such extra checks use {@code requireQuietly}, so that a
- * permitted request is audited only once.
+ * <p>The administrator of one group must not affect others. A request that refers to a foreign address or cluster
+ * therefore needs the admin role on the whole fleet. So does a restore, because a backup brings its own quotas and any
+ * amount of data. Such extra checks use {@code requireQuietly}, so that a permitted request is audited only once.
  *
  * <p>A listing needs a role on any group, and its response is filtered. The groups of a recorded operation are known
  * only after a read of the metadata, so the fleet's server checks them then.
@@ -55,9 +53,9 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
         } else if (packet instanceof HostPacket.Operate operate) {
             checkOperate(caller, operate);
         } else if (packet instanceof HostPacket.Upload upload && upload.offset() == 0) {
-            caller.require("upload backup", ANY_ADMIN);
+            caller.require("upload backup", FLEET_ADMIN);
         } else if (packet instanceof HostPacket.Upload) {
-            caller.requireQuietly("upload backup", ANY_ADMIN);
+            caller.requireQuietly("upload backup", FLEET_ADMIN);
         } else {
             throw noRule(packet);
         }
@@ -78,7 +76,7 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
         } else if (request instanceof Request.Wake wake) {
             caller.require("wake group", HostCaller.toSee(wake.group()));
         } else if (request instanceof Request.Keep) {
-            caller.requireQuietly("upload backup", ANY_ADMIN);
+            caller.requireQuietly("upload backup", FLEET_ADMIN);
         } else if (request instanceof Request.Untrash untrash) {
             caller.requireAdminOf("untrash cluster " + untrash.cluster(), List.of(untrash.group()));
         } else if (request instanceof Request.Unfence unfence) {
@@ -135,6 +133,9 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
         String target = request.member() == null ? "" : " member " + request.member();
         String action = "replica " + labelOf(request.operation()) + target;
         caller.requireQuietly(action, Permission.onWholeGroup(AccessRole.ADMIN, request.group()));
+        if (request.operation() == HostPacket.Operation.RESTORE) {
+            caller.requireQuietly(action, FLEET_ADMIN);
+        }
         if (!request.via().stream().allMatch(isKnownHost)) {
             caller.requireQuietly(action + " via " + String.join(",", request.via()), FLEET_ADMIN);
         }
@@ -176,20 +177,11 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
         String action = goal.kind() == Goal.Kind.DELETE_CLUSTER ? kind + " " + goal.clusters() : kind + " groups";
         // Clients choose negative tokens. Any other token could be mistaken for the id of another caller's operation.
         boolean mayEqualAnId = submit.token() >= 0;
-        if (mayEqualAnId || reusesUpload(submit)) {
+        boolean restores = goal.kind() == Goal.Kind.RESTORE || !goal.backups().isEmpty();
+        if (mayEqualAnId || restores) {
             caller.requireQuietly(action, FLEET_ADMIN);
         }
         caller.requireAdminOf(action, goal.names());
-    }
-
-    /** Returns whether a restore refers to a backup that was uploaded for another operation. */
-    private boolean reusesUpload(Command.Submit submit) {
-        Set<Long> ids =
-                submit.goal().backups().values().stream().map(Goal.Upload::id).collect(Collectors.toSet());
-        return metadata.get().operations().values().stream()
-                .filter(other -> other.token() != submit.token())
-                .flatMap(other -> other.goal().backups().values().stream())
-                .anyMatch(upload -> ids.contains(upload.id()));
     }
 
     private static String nameOf(Request<?> request) {

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ final class OperationTable {
 
     private final EventLoop loop;
     private final String address;
-    private final BiFunction<Operate, HostCaller, CompletableFuture<?>> run;
+    private final Function<Operate, CompletableFuture<?>> run;
 
     /** By id, the receiver of each running operation's outcome: the latest attempt. */
     private final Map<Id, Consumer<Operated>> running = new LinkedHashMap<>();
@@ -37,7 +37,7 @@ final class OperationTable {
     /** Each principal has its own ids, so that none receives or suppresses the outcome of another's operation. */
     private record Id(String principal, long number) {}
 
-    OperationTable(EventLoop loop, String address, BiFunction<Operate, HostCaller, CompletableFuture<?>> run) {
+    OperationTable(EventLoop loop, String address, Function<Operate, CompletableFuture<?>> run) {
         this.loop = loop;
         this.address = address;
         this.run = run;
@@ -55,14 +55,14 @@ final class OperationTable {
                     + " admin operations, which is its limit. Retry when some have ended.")));
         } else {
             running.put(id, respond);
-            start(id, request, caller);
+            start(id, request);
         }
     }
 
-    private void start(Id id, Operate request, HostCaller caller) {
+    private void start(Id id, Operate request) {
         try {
-            CompletableFuture<?> unused = run.apply(request, caller)
-                    .whenComplete((result, failure) -> loop.execute(() -> finish(id, failure)));
+            CompletableFuture<?> unused =
+                    run.apply(request).whenComplete((result, failure) -> loop.execute(() -> finish(id, failure)));
         } catch (RuntimeException rejected) {
             finish(id, rejected);
         }

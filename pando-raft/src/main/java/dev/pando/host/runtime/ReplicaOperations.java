@@ -6,7 +6,6 @@ import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.StaleRosterException;
-import dev.pando.access.HostCaller;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -37,14 +36,6 @@ import org.jspecify.annotations.Nullable;
 record ReplicaOperations(HostRuntime host, Uploads uploads) {
     /** The argument of a {@code TAKE_OVER} that does not state how many voters the group should have. */
     private static final long ANY_VOTER_COUNT = 0;
-
-    /** Like {@link #run}, for a request that a caller has sent to this host. */
-    CompletableFuture<?> runForCaller(Operate request, HostCaller caller) {
-        if (request.operation() == Operation.RESTORE) {
-            uploads.requireOwn(request.id(), caller);
-        }
-        return run(request);
-    }
 
     /** Throws, or returns a failed future, if the request is rejected. */
     CompletableFuture<?> run(Operate request) {
@@ -155,7 +146,6 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
 
     private CompletableFuture<LocalMember> restore(Operate request, ClusterId cluster) {
         String group = request.group();
-        uploads.requireMayBecome(request.id(), group);
         return uploads.use(request.id(), "The backup of group '" + group + "'", source -> {
             long advanceIndexBy = request.argument();
             MemberLauncher.checkAdvance(advanceIndexBy);

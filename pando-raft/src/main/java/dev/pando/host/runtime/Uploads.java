@@ -2,10 +2,8 @@ package dev.pando.host.runtime;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.pando.AccessDeniedException;
 import dev.pando.NotDoneException;
 import dev.pando.OverloadedException;
-import dev.pando.access.HostCaller;
 import dev.pando.backup.BackupReader;
 import dev.pando.host.fleet.metadata.OperationRecord;
 import dev.pando.internal.Failures;
@@ -23,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -51,9 +48,6 @@ final class Uploads {
     /** Read by any thread. */
     private final Set<Long> kept = new ConcurrentSkipListSet<>();
 
-    /** The sender of each upload. A restart forgets the senders of those that are kept. Read by any thread. */
-    private final Map<Long, HostCaller> senders = new ConcurrentHashMap<>();
-
     private long lastChunkNanos;
 
     /** @param expiry deletes the file unless more arrives */
@@ -68,27 +62,8 @@ final class Uploads {
         loop.execute(this::deleteLeftovers);
     }
 
-    /** Denies a caller the upload of another principal. Any thread may call it. */
-    void requireOwn(long id, HostCaller caller) {
-        HostCaller sender = senders.get(id);
-        boolean isForeign = sender == null ? kept.contains(id) : !sender.name().equals(caller.name());
-        if (isForeign) {
-            caller.requireQuietly("use another caller's upload", HostCaller.FLEET_ADMIN);
-        }
-    }
-
-    /** The controller restores for a caller that it does not know, so the rights of the upload's sender decide. */
-    void requireMayBecome(long id, String group) {
-        HostCaller sender = senders.get(id);
-        if (sender != null && !sender.mayAdminister(group)) {
-            throw new AccessDeniedException(
-                    "Access denied: the sender of the backup lacks the role 'admin' on " + group + "/*.");
-        }
-    }
-
-    Operated write(Upload chunk, HostCaller sender) {
+    Operated write(Upload chunk) {
         long id = chunk.id();
-        requireOwn(id, sender);
         lastChunkNanos = loop.nanoTime();
         Received earlier = byId.get(id);
         if (chunk.offset() > (earlier == null ? 0 : earlier.bytes)) {
@@ -110,7 +85,6 @@ final class Uploads {
         }
         long end = Math.max(chunk.offset() + chunk.bytes().remaining(), earlier == null ? 0 : earlier.bytes);
         byId.put(id, new Received(end, loop.schedule(TimeUnit.SECONDS.toNanos(ABANDONED_SECONDS), () -> delete(id))));
-        senders.putIfAbsent(id, sender);
         return Operated.DONE;
     }
 
@@ -124,8 +98,7 @@ final class Uploads {
     }
 
     /** Makes a complete upload durable, so that it outlasts its client and a restart. */
-    boolean keep(long id, HostCaller caller) {
-        requireOwn(id, caller);
+    boolean keep(long id) {
         Path received = pathOf(id);
         claim(id);
         try {
@@ -248,7 +221,6 @@ final class Uploads {
             warn(e);
         }
         kept.remove(id);
-        senders.remove(id);
     }
 
     private void deleteLeftovers() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class OperationTableTest {
     private final ManualLoop loop = new ManualLoop();
     private final List<CompletableFuture<Boolean>> started = new ArrayList<>();
-    private final OperationTable table = new OperationTable(loop, "h:1", (request, caller) -> {
+    private final OperationTable table = new OperationTable(loop, "h:1", request -> {
         started.add(new CompletableFuture<>());
         return started.get(started.size() - 1).thenApply(result -> result);
     });

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
-import dev.pando.access.HostCaller;
 import dev.pando.client.VirtualLoop;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.OperationRecord;
@@ -38,7 +37,7 @@ final class UploadsTest {
     }
 
     private String write(long id, long offset, String text) {
-        return uploads.write(new Upload(id, offset, ByteBuffer.wrap(text.getBytes(UTF_8))), HostCaller.HOST)
+        return uploads.write(new Upload(id, offset, ByteBuffer.wrap(text.getBytes(UTF_8))))
                 .message();
     }
 
@@ -95,7 +94,7 @@ final class UploadsTest {
     void keptUploadOutlastsARestartUntilItsOperationEndsOrNoneClaimsIt() throws IOException {
         for (long id = 1; id <= 2; id++) {
             write(id, 0, "a");
-            uploads.keep(id, HostCaller.HOST);
+            uploads.keep(id);
         }
         assertThat(read(1)).isCompletedWithValue("a");
         Goal goal = Goal.restore(Map.of("g", new Goal.Upload(1, List.of(), 0)), 1);
