@@ -9,6 +9,7 @@ import dev.pando.QuotaExceededException;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ShardedMap;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -88,6 +89,18 @@ class QuotaCommandTest {
             assertThat(quota(host, "2m").lines())
                     .hasSize(shards)
                     .allMatch(line -> line.matches("m-\\d-of-2: .* limit 1.0 MiB"));
+        }
+    }
+
+    @Test
+    void fullMapLeavesASecondMapItsShare() throws Exception {
+        Path policy = Files.writeString(dir.resolve("policy"), "grant anonymous write *");
+        String[] flags = {"--maps=a,b", "--map-memory=1m", "--access-file=" + policy};
+        try (MemberInProcess member = MemberInProcess.run("start", dir.resolve("data"), flags);
+                PandoClient client = PandoClient.connect(member.address())) {
+            fill(ReplicatedMap.of(client, "a")::put);
+
+            assertThat(fill(ReplicatedMap.of(client, "b")::put)).isGreaterThan(64); // most of 128 KiB
         }
     }
 

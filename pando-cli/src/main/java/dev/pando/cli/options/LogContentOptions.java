@@ -135,9 +135,9 @@ final class LogContentOptions {
     }
 
     /** Starts to set default quotas, unless no state machine has one. */
-    Optional<DefaultQuotas> startQuotas(CompletableFuture<?> stopped) {
+    Optional<DefaultQuotas> startQuotas(boolean hasPolicy, CompletableFuture<?> stopped) {
         long bytes = mapMemory == null ? Runtime.getRuntime().maxMemory() / 4 : mapMemory;
-        return hasQuotas() ? Optional.of(DefaultQuotas.start(recipes(), bytes, stopped)) : Optional.empty();
+        return hasQuotas() ? Optional.of(DefaultQuotas.start(recipes(), bytes, hasPolicy, stopped)) : Optional.empty();
     }
 
     /**

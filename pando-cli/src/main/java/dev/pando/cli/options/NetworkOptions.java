@@ -67,4 +67,8 @@ public final class NetworkOptions {
         TlsOptions files = tls(placement);
         return files == null ? options : options.tls(files);
     }
+
+    boolean hasAccessFile() {
+        return accessFile != null;
+    }
 }

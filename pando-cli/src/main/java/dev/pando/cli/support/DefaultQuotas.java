@@ -7,7 +7,9 @@ import dev.pando.recipes.Quota;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -64,14 +66,19 @@ public final class DefaultQuotas {
     /** Recent growth of the maps, which decays with a time constant of one second. */
     private double growthBytes;
 
-    private DefaultQuotas(Map<String, Recipe> recipes, long limitBytes) {
+    private DefaultQuotas(Map<String, Recipe> recipes, MapBudget budget) {
         this.recipes = recipes;
-        this.budget = new MapBudget(limitBytes, 0, 0, false);
+        this.budget = budget;
     }
 
-    /** Starts a thread that ends when the member or host has stopped. */
-    public static DefaultQuotas start(Map<String, Recipe> recipes, long limitBytes, CompletableFuture<?> stopped) {
-        DefaultQuotas quotas = new DefaultQuotas(recipes, limitBytes);
+    /**
+     * Starts a thread that ends when the member or host has stopped.
+     *
+     * @param hasPolicy whether the process has an access file, so that its recipes may belong to different teams
+     */
+    public static DefaultQuotas start(
+            Map<String, Recipe> recipes, long limitBytes, boolean hasPolicy, CompletableFuture<?> stopped) {
+        DefaultQuotas quotas = new DefaultQuotas(recipes, MapBudget.of(limitBytes, /* reservesShares= */ hasPolicy));
         Thread thread = new Thread(() -> quotas.poll(stopped), "pando-quotas");
         thread.setDaemon(true);
         thread.start();
@@ -122,18 +129,18 @@ public final class DefaultQuotas {
         double elapsedSeconds = (double) (nowNanos - scannedNanos) / SECOND_NANOS;
         growthBytes *= Math.exp(-elapsedSeconds);
         scannedNanos = nowNanos;
-        long total = 0;
+        List<Usage> usages = new ArrayList<>();
         for (Replica replica : replicas) {
             Usage before = replica.usage;
             Usage usage = replica.member.usage().get(replica.name);
             replica.usage = usage;
             if (usage != null) {
-                total += usage.bytes();
+                usages.add(usage);
                 growthBytes += before == null ? 0 : usage.bytes() - before.bytes();
             }
         }
         growthBytes = Math.max(0, growthBytes);
-        budget = budget.next(total, replicas.size(), (long) growthBytes);
+        budget = budget.next(usages, (long) growthBytes);
         replicas.forEach(Replica::updateQuota);
         recipes.forEach(this::warnIfFull);
     }

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class MapBudgetTest {
     private static final long LIMIT = 64_000;
-    private static final MapBudget EMPTY =
-            new MapBudget(LIMIT, /* totalBytes= */ 0, /* maps= */ 0, /* isScarce= */ false);
+    private static final MapBudget EMPTY = MapBudget.of(LIMIT, /* reservesShares= */ false);
+    private static final MapBudget RESERVING = MapBudget.of(LIMIT, /* reservesShares= */ true);
 
     /** The largest map that gets no quota. */
     private static final long SMALL_MAP = LIMIT / 32;
@@ -35,8 +35,12 @@ class MapBudgetTest {
         return new Usage(bytes, quota, /* isDefaultQuota= */ true);
     }
 
+    private static List<Usage> equalMaps(long totalBytes, int count) {
+        return new ArrayList<>(Collections.nCopies(count, withDefaultQuota(totalBytes / count, Usage.UNLIMITED)));
+    }
+
     private static OptionalLong correctionOfOnlyMap(long bytes, long quota) {
-        return EMPTY.next(bytes, ONE_MAP, NO_GROWTH).correction(withDefaultQuota(bytes, quota));
+        return EMPTY.next(equalMaps(bytes, ONE_MAP), NO_GROWTH).correction(withDefaultQuota(bytes, quota));
     }
 
     @Test
@@ -56,41 +60,117 @@ class MapBudgetTest {
         Usage withExplicitQuota = new Usage(0, 1, /* isDefaultQuota= */ false);
         assertThat(EMPTY.correction(withExplicitQuota)).isEmpty();
 
-        MapBudget unlimited = new MapBudget(Usage.UNLIMITED, /* totalBytes= */ 0, /* maps= */ 0, /* isScarce= */ false)
-                .next(LIMIT, TWO_MAPS, LIMIT);
+        MapBudget unlimited =
+                MapBudget.of(Usage.UNLIMITED, /* reservesShares= */ true).next(equalMaps(LIMIT, TWO_MAPS), LIMIT);
         assertThat(unlimited.correction(withDefaultQuota(0, 1))).hasValue(Usage.UNLIMITED);
     }
 
     @Test
     void scarcityStartsEarlyUnderFastGrowthAndEndsLate() {
         // Scarcity begins when the size plus twice the growth exceeds 32,000 bytes, and ends at 24,000.
-        MapBudget scarce = EMPTY.next(12_000, TWO_MAPS, /* growthBytes= */ 12_000);
+        MapBudget scarce = EMPTY.next(equalMaps(12_000, TWO_MAPS), /* growthBytes= */ 12_000);
 
         assertThat(scarce.isScarce()).isTrue();
-        assertThat(EMPTY.next(30_000, TWO_MAPS, NO_GROWTH).isScarce()).isFalse();
-        assertThat(scarce.next(30_000, TWO_MAPS, NO_GROWTH).isScarce()).isTrue();
-        assertThat(scarce.next(20_000, TWO_MAPS, NO_GROWTH).isScarce()).isFalse();
+        assertThat(EMPTY.next(equalMaps(30_000, TWO_MAPS), NO_GROWTH).isScarce())
+                .isFalse();
+        assertThat(scarce.next(equalMaps(30_000, TWO_MAPS), NO_GROWTH).isScarce())
+                .isTrue();
+        assertThat(scarce.next(equalMaps(20_000, TWO_MAPS), NO_GROWTH).isScarce())
+                .isFalse();
     }
 
-    /** In each round, the first {@code greedy} shards grow to their quotas, and the others keep their size. */
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 100})
     void greedyShardsFillTheBudgetAndThenCauseNoWrites(int greedy) {
         List<Usage> maps =
                 new ArrayList<>(Collections.nCopies(SHARDS, withDefaultQuota(INITIAL_SHARD_BYTES, Usage.UNLIMITED)));
-        MapBudget budget = EMPTY;
+
+        MapBudget budget = fill(EMPTY, maps, greedy);
+
+        assertThat(budget.totalBytes()).isBetween(LIMIT * 95 / 100, LIMIT);
+        assertThat(maps).map(budget::correction).containsOnly(OptionalLong.empty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4, 4_000})
+    void fullMapLeavesEachOtherMapItsShareWithinTheBudget(int count) {
+        long limit = 1 << 30;
+        List<Usage> maps = oneAmongEmptyMaps(withDefaultQuota(limit * 6 / 10, limit), count);
+
+        MapBudget budget = fill(MapBudget.of(limit, /* reservesShares= */ true), maps, 1);
+
+        assertThat(maps.get(0).bytes()).isGreaterThanOrEqualTo(limit * 3 / 4);
+        assertThat(maps).allMatch(map -> map.quotaBytes() >= limit / 4 / count);
+        assertThat(maps).map(budget::correction).containsOnly(OptionalLong.empty());
+        assertThat(fill(budget, maps, count).totalBytes()).isLessThan(limit * 104 / 100);
+    }
+
+    @Test
+    void withoutAPolicyOneMapFillsTheBudgetAndTheOthersKeepTheirShares() {
+        List<Usage> maps = oneAmongEmptyMaps(withDefaultQuota(LIMIT * 6 / 10, LIMIT), 4);
+
+        fill(EMPTY, maps, 1);
+
+        assertThat(maps.get(0).bytes()).isGreaterThan(LIMIT * 98 / 100);
+        assertThat(maps).allMatch(map -> map.quotaBytes() >= LIMIT / 16);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void mapThatAlreadyExceedsTheBudgetTakesNoShare(boolean isDefaultQuota) {
+        List<Usage> maps = oneAmongEmptyMaps(new Usage(2 * LIMIT, 2 * LIMIT, isDefaultQuota), 2);
+
+        fill(RESERVING, maps, 1);
+
+        assertThat(maps.get(0).bytes()).isEqualTo(2 * LIMIT);
+        assertThat(maps.get(1).quotaBytes()).isGreaterThanOrEqualTo(LIMIT / 8);
+    }
+
+    @Test
+    void creatingAndFillingGroupsOneByOneEndsBelowFiveQuartersOfTheBudget() {
+        long limit = 1 << 30;
+        MapBudget budget = MapBudget.of(limit, /* reservesShares= */ true);
+        List<Usage> maps = equalMaps(limit, ONE_MAP);
+
+        while (maps.size() < 100) {
+            maps.add(withDefaultQuota(0, Usage.UNLIMITED));
+            budget = fill(budget, maps, maps.size());
+        }
+
+        assertThat(budget.totalBytes()).isLessThan(limit * 5 / 4);
+        assertThat(budget.shareBytes()).isPositive();
+    }
+
+    @Test
+    void creatingOrDeletingOneOfManyGroupsRewritesNoOtherSmallQuota() {
+        long limit = 1 << 30;
+        List<Usage> maps = oneAmongEmptyMaps(withDefaultQuota(limit, limit), 1_000);
+        MapBudget budget = fill(MapBudget.of(limit, /* reservesShares= */ true), maps, 1);
+
+        for (int count : List.of(999, 1_001)) {
+            MapBudget changed = budget.next(oneAmongEmptyMaps(maps.get(0), count), NO_GROWTH);
+            assertThat(changed.correction(maps.get(1))).isEmpty();
+        }
+    }
+
+    private static List<Usage> oneAmongEmptyMaps(Usage first, int count) {
+        List<Usage> maps = equalMaps(0, count);
+        maps.set(0, first);
+        return maps;
+    }
+
+    /** In each round, the quotas are corrected, and the first {@code greedy} maps grow to theirs. */
+    private static MapBudget fill(MapBudget initial, List<Usage> maps, int greedy) {
+        MapBudget budget = initial;
         for (int round = 0; round < 100; round++) {
-            long totalBytes = maps.stream().mapToLong(Usage::bytes).sum();
-            budget = budget.next(totalBytes, SHARDS, NO_GROWTH);
+            budget = budget.next(maps, NO_GROWTH);
             for (int i = 0; i < maps.size(); i++) {
                 Usage map = maps.get(i);
                 long quota = budget.correction(map).orElse(map.quotaBytes());
                 long bytes = i < greedy ? Math.max(quota, map.bytes()) : map.bytes();
-                maps.set(i, withDefaultQuota(bytes, quota));
+                maps.set(i, new Usage(bytes, quota, map.isDefaultQuota()));
             }
         }
-
-        assertThat(budget.totalBytes()).isBetween(LIMIT * 95 / 100, LIMIT);
-        assertThat(maps).map(budget::correction).containsOnly(OptionalLong.empty());
+        return budget;
     }
 }
