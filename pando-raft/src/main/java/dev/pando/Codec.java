@@ -118,6 +118,29 @@ public interface Codec<T> {
     }
 
     /**
+     * Returns whether a command needs {@link AccessRole#ADMIN} on everything, not only on its state machine; false by
+     * default. Return true if the command affects others, as a quota change does. A member calls this method on its
+     * consensus thread, and only if {@link #requiredRole} is that role. An exception denies the request.
+     *
+     * @param encoded the bytes that the caller sent, which may be invalid; must not be modified
+     * @since 0.5
+     */
+    default boolean requiresAdminOfEverything(byte[] encoded) {
+        return false;
+    }
+
+    /**
+     * Names an admin command for the audit log, such as "set quota to 1024 bytes". The member adds the state machine's
+     * name. The text should hold no user data. This method is called like {@link #requiresAdminOfEverything}.
+     *
+     * @param encoded the bytes that the caller sent, which may be invalid; must not be modified
+     * @since 0.5
+     */
+    default String auditAction(byte[] encoded) {
+        return "submit admin command";
+    }
+
+    /**
      * Returns a codec for commands that is like this one, but takes {@link #requiredRole} from a function of the decoded
      * request and its usual role.
      *

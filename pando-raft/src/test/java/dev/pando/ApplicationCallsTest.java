@@ -48,6 +48,8 @@ final class ApplicationCallsTest {
             new Row("Codec.requiredProtocolLevel", Effect.FAILS_CALL, ApplicationCallsTest::submit),
             new Row("Codec.requiredVersion", Effect.FAILS_CALL, ApplicationCallsTest::submit),
             new Row("Codec.requiredRole", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
+            new Row("Codec.requiresAdminOfEverything", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
+            new Row("Codec.auditAction", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
             new Row("Authorizer.allows", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
             new Row("Codec.decode result", Effect.FAILS_CALL, ApplicationCallsTest::submitThroughClient),
             new Row("StateMachine.query", Effect.FAILS_CALL, ApplicationCallsTest::query),

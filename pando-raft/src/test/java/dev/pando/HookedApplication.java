@@ -33,6 +33,9 @@ final class HookedApplication {
     private final AtomicReference<String> armed = new AtomicReference<>(NO_HOOK);
     private volatile Runnable code = () -> {};
 
+    /** Whether commands need the role admin, without which Pando calls no hook that describes them. */
+    private volatile boolean needsAdmin;
+
     void arm(String hook, Runnable inHook) {
         code = inHook;
         armed.set(hook);
@@ -66,7 +69,8 @@ final class HookedApplication {
                     hit("CompactionPolicy.isDue");
                     return false;
                 });
-        if (hook.equals("Codec.requiredRole") || hook.equals("Authorizer.allows")) {
+        needsAdmin = hook.equals("Codec.auditAction") || hook.equals("Codec.requiresAdminOfEverything");
+        if (hook.equals("Codec.requiredRole") || hook.equals("Authorizer.allows") || needsAdmin) {
             options = options.authorizer((principal, role, group, machine) -> {
                 if (role == AccessRole.WRITE) {
                     hit("Authorizer.allows");
@@ -125,7 +129,19 @@ final class HookedApplication {
         @Override
         public AccessRole requiredRole(byte[] request, AccessRole usual) {
             hit("Codec.requiredRole");
-            return usual;
+            return needsAdmin ? AccessRole.ADMIN : usual;
+        }
+
+        @Override
+        public boolean requiresAdminOfEverything(byte[] encoded) {
+            hit("Codec.requiresAdminOfEverything");
+            return false;
+        }
+
+        @Override
+        public String auditAction(byte[] encoded) {
+            hit("Codec.auditAction");
+            return "add";
         }
 
         @Override

@@ -30,7 +30,8 @@ class RouteMatrixTest {
 
     /**
      * Each line has the lowest role that is admitted ("open" needs none), its scope, a method, and paths. The scope
-     * tells where the role is needed: on "any" state machine, on the "one" that the request addresses, or on "all".
+     * tells where the role is needed: on "any" state machine, on the "one" that the request addresses, on "all" of
+     * the group, or on "everything".
      */
     private static final String EXPECTED = """
             open any GET / /{file} /openapi.json /problems/{name} /health/live /health/ready
@@ -51,8 +52,8 @@ class RouteMatrixTest {
             write one POST /queues/{name}/offer /queues/{name}/take /queues/{name}/renew /queues/{name}/done
             write one POST /queues/{name}/give-back /queues/{name}/requeue /queues/{name}/discard
             admin one POST /queues/{name}/limit-deliveries
-            admin one PUT /quota
-            admin one DELETE /quota
+            admin everything PUT /quota
+            admin everything DELETE /quota
             admin all DELETE /members/{id}
             admin all POST /reconfiguration /leadership /skip /postponement /compaction /replace-state /dismiss-alarm
             admin any POST /retirement
@@ -151,6 +152,9 @@ class RouteMatrixTest {
         }
         if (caller.equals("anonymous")) {
             return "401 Bearer";
+        }
+        if (expected.scope().equals("everything")) {
+            return caller.equals("admin") && !isInGroup ? "admitted" : "403 admin"; // on hosts, it has only some groups
         }
         boolean isAllowed =
                 switch (caller) {

@@ -255,7 +255,7 @@ class TeamsTest {
                 .extracting(line -> line.path("outcome").asText() + " "
                         + line.path("action").asText())
                 .containsExactly(
-                        "allowed PUT /quota {\"quotaBytes\":9000}",
+                        "allowed PUT /quota for */b-map {\"quotaBytes\":9000}",
                         "allowed DELETE /members/17",
                         "denied PUT /map/{key}",
                         "denied authenticate over HTTP");

@@ -207,6 +207,14 @@ public final class AccessControl {
         }
     }
 
+    /** Audits an admitted read of a group's log. Applications may poll the log, so this needs {@code audit writes}. */
+    public void auditLogRead(Caller caller, String action, String group) {
+        Policy policy = policy();
+        if (policy != null && policy.auditsWrites()) {
+            audit.allowed(caller, action, Permission.onWholeGroup(AccessRole.READ, group));
+        }
+    }
+
     private enum Decision {
         GRANTED,
         NOT_GRANTED,

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one JSON line for each admin request, denial and policy change of a server. Thread-safe.
+ * Writes one JSON line for each admin request, backup, denial and policy change of a server. Thread-safe.
  *
  * <p>A caller can provoke any number of denials, so a {@link DenialBudget} limits their lines. The denials beyond it
  * are <i>omitted</i>: they are only counted, and a summary line reports the count.
@@ -47,7 +47,8 @@ public final class AuditLog {
         return new AuditLog(InstantSource.fixed(Instant.EPOCH), line -> {});
     }
 
-    void allowed(Caller caller, String action, Permission needed) {
+    /** Records that a request was admitted. */
+    public void allowed(Caller caller, String action, Permission needed) {
         write(requestLine(caller, action, needed), "allowed");
     }
 

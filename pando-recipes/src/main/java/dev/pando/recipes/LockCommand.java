@@ -144,6 +144,16 @@ sealed interface LockCommand {
         }
 
         @Override
+        public boolean requiresAdminOfEverything(byte[] encoded) {
+            return typeOf(encoded) == QuotaChange.TYPE;
+        }
+
+        @Override
+        public String auditAction(byte[] encoded) {
+            return decode(encoded) instanceof SetQuota set ? set.change().describe() : super.auditAction(encoded);
+        }
+
+        @Override
         public boolean isUrgent(LockCommand command) {
             return command instanceof Renew
                     || command instanceof RenewAll

@@ -180,6 +180,16 @@ sealed interface MapCommand {
         }
 
         @Override
+        public boolean requiresAdminOfEverything(byte[] encoded) {
+            return typeOf(encoded) == QuotaChange.TYPE;
+        }
+
+        @Override
+        public String auditAction(byte[] encoded) {
+            return decode(encoded) instanceof SetQuota set ? set.change().describe() : super.auditAction(encoded);
+        }
+
+        @Override
         public boolean isUrgent(MapCommand command) {
             return command instanceof SetQuota;
         }

@@ -142,6 +142,20 @@ sealed interface QueueCommand {
         }
 
         @Override
+        public boolean requiresAdminOfEverything(byte[] encoded) {
+            return typeOf(encoded) == QuotaChange.TYPE;
+        }
+
+        @Override
+        public String auditAction(byte[] encoded) {
+            QueueCommand command = decode(encoded);
+            if (command instanceof LimitDeliveries limit) {
+                return "set delivery limit to " + limit.max();
+            }
+            return command instanceof SetQuota set ? set.change().describe() : super.auditAction(encoded);
+        }
+
+        @Override
         public boolean isUrgent(QueueCommand command) {
             return command instanceof Renew
                     || command instanceof ConfirmTake

@@ -13,7 +13,8 @@ import java.util.function.Function;
  * quota below the present size deletes nothing.
  *
  * <p>A change needs protocol level 3, and fails with {@link NotDoneException} unless all members support that. Each
- * method returns the usage after its change. This class is thread-safe.
+ * method returns the usage after its change. Under an access policy, a remote caller needs the role {@code admin} on
+ * everything for a change, because all state machines share the heap. This class is thread-safe.
  *
  * @apiNote Application API.
  * @since 0.3

@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.Usage;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -16,6 +17,15 @@ record QuotaChange(boolean isDefault, long bytes) {
 
     /** The command type in every recipe's format. */
     static final char TYPE = 'Q';
+
+    /** Names the change for the audit log. */
+    String describe() {
+        String subject = isDefault ? "default quota" : "quota";
+        if (bytes < 0) {
+            return "reset " + subject;
+        }
+        return "set " + subject + " to " + (bytes == Usage.UNLIMITED ? "unlimited" : bytes + " bytes");
+    }
 
     void write(DataOutput out) throws IOException {
         out.writeByte(TYPE);

@@ -8,11 +8,14 @@ import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Usage;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -81,6 +84,37 @@ final class RecipeAccessTest {
         assertNeeds("admin", () -> ReplicatedLock.of(client, "locks").quota().reset());
         assertNeeds("admin", () -> ReplicatedQueue.of(client, "queue").quota().set(1));
         assertNeeds("admin", () -> ReplicatedQueue.of(client, "queue").limitDeliveries(1));
+    }
+
+    @Test
+    void administratorOfARecipeLimitsDeliveriesButChangesNoQuota() throws IOException {
+        start("admin */locks\ngrant anonymous admin */a\ngrant anonymous admin */queue");
+        ReplicatedQueue queue = ReplicatedQueue.of(client, "queue");
+        Quota ofMap = ReplicatedMap.of(client, "a").quota();
+        Quota ofLocks = ReplicatedLock.of(client, "locks").quota();
+
+        for (Quota quota : List.of(ofMap, ofLocks, queue.quota())) {
+            assertNeeds("admin", () -> quota.set(Usage.UNLIMITED));
+            assertNeeds("admin", quota::reset);
+            assertEndsWithDenial(quota.setDefaultAsync(1L << 40));
+        }
+        queue.limitDeliveries(1);
+    }
+
+    @Test
+    void quotaChangesAmongPipelinedWritesFailAlone() throws IOException {
+        start("admin */a");
+        ReplicatedMap map = ReplicatedMap.of(client, "a");
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        List<CompletableFuture<?>> changes = new ArrayList<>();
+
+        for (int i = 0; i < 20; i++) {
+            writes.add(map.putAsync("k" + i, VALUE));
+            changes.add(map.quota().setAsync(i));
+        }
+
+        changes.forEach(RecipeAccessTest::assertEndsWithDenial);
+        writes.forEach(write -> assertThat(write).succeedsWithin(RealClock.TIMEOUT));
     }
 
     @Test

@@ -129,6 +129,11 @@ public final class Rights {
         }
     }
 
+    /** Reports an admitted read of the group's log to the audit log. */
+    public void auditLogRead(String action) {
+        control.auditLogRead(sender.caller(), action, group);
+    }
+
     /** Like {@link #require}, but audits only a denial. */
     public void requireQuietly(String action, Permission needed) {
         if (!allows(needed)) {

@@ -7,6 +7,7 @@ import static dev.pando.AccessRole.WRITE;
 import static dev.pando.http.request.Rule.Scope.ANY_MACHINE;
 import static dev.pando.http.request.Rule.Scope.LOCKS;
 import static dev.pando.http.request.Rule.Scope.MAP;
+import static dev.pando.http.request.Rule.Scope.MAP_QUOTA;
 import static dev.pando.http.request.Rule.Scope.NAMED_GROUP;
 import static dev.pando.http.request.Rule.Scope.NAMED_MACHINE;
 import static dev.pando.http.request.Rule.Scope.WHOLE_GROUP;
@@ -51,8 +52,8 @@ public final class RouteRules {
         add(WRITE, MAP, "PUT", "/map/{key}");
         add(WRITE, MAP, "DELETE", "/map/{key}");
         add(WRITE, MAP, "POST", "/transaction");
-        add(ADMIN, MAP, "PUT", "/quota");
-        add(ADMIN, MAP, "DELETE", "/quota");
+        add(ADMIN, MAP_QUOTA, "PUT", "/quota");
+        add(ADMIN, MAP_QUOTA, "DELETE", "/quota");
         add(READ, LOCKS, "GET", "/locks", "/locks/{name}", "/elections/{name}");
         add(WRITE, LOCKS, "POST", "/locks/{name}/acquire", "/locks/{name}/renew", "/locks/{name}/release");
         add(WRITE, LOCKS, "POST", "/elections/{name}/campaign", "/elections/{name}/renew", "/elections/{name}/resign");

@@ -12,6 +12,8 @@ public record Rule(AccessRole role, Scope scope) {
         WHOLE_GROUP,
         /** The map that the query selects; for a sharded map, in the key's shard. */
         MAP,
+        /** Everything, although the query selects a map: its quota divides memory that all state machines share. */
+        MAP_QUOTA,
         /** The lock table that the query selects. */
         LOCKS,
         /** The state machine that the path parameter names. */
@@ -23,7 +25,7 @@ public record Rule(AccessRole role, Scope scope) {
     /** Returns the query parameter that selects the state machine, if the scope has one. */
     public Optional<String> selector() {
         return switch (scope) {
-            case MAP -> Optional.of("map");
+            case MAP, MAP_QUOTA -> Optional.of("map");
             case LOCKS -> Optional.of("locks");
             case ANY_MACHINE, WHOLE_GROUP, NAMED_MACHINE, NAMED_GROUP -> Optional.empty();
         };

@@ -25,6 +25,8 @@ public final class RouteAuthorizer {
     /** The rule for a path within a group that has no rule of its own. */
     private static final Rule DEFAULT_RULE = new Rule(AccessRole.MONITOR, Rule.Scope.ANY_MACHINE);
 
+    private static final Rule LOG_READ = RouteRules.of("GET", "/log");
+
     // The state machines for requests that select none. Each name is empty if none of its kind is served.
     private final String defaultMap;
     private final String defaultLocks;
@@ -63,6 +65,10 @@ public final class RouteAuthorizer {
         Permission needed = permission(rule, rights, machine, exchange.parameter());
         // The audit log may show a member's id, but no other parameter: those are keys, locks' names and session ids.
         String action = route.method() + " " + route.path().replace("{id}", exchange.parameter());
+        if (rule.scope() == Rule.Scope.MAP_QUOTA) { // the permission does not name the map
+            Permission onMap = Permission.onMachine(rule.role(), rights.group(), machine);
+            action += " for " + onMap.resource();
+        }
         boolean hasTargetInBody =
                 rule.role() == AccessRole.ADMIN && !route.method().equals("DELETE");
         try {
@@ -74,12 +80,16 @@ public final class RouteAuthorizer {
         } catch (ProblemException denial) {
             throw withSelectorAdvice(denial, rule, exchange);
         }
+        if (rule.equals(LOG_READ)) {
+            rights.auditLogRead(action);
+        }
         return new Admission(rights, action, needed, machine);
     }
 
     /** A caller that is denied the default map or lock table probably meant another one. */
     private ProblemException withSelectorAdvice(ProblemException denial, Rule rule, Exchange exchange) {
-        boolean hasChoice = rule.scope() == Rule.Scope.MAP ? hasSeveralMaps : hasSeveralLockTables;
+        boolean hasChoice = (rule.scope() == Rule.Scope.MAP && hasSeveralMaps)
+                || (rule.scope() == Rule.Scope.LOCKS && hasSeveralLockTables);
         Optional<String> omitted =
                 rule.selector().filter(name -> exchange.query(name).isEmpty());
         if (denial.problem() != Problem.ACCESS_DENIED || !hasChoice || omitted.isEmpty()) {
@@ -95,7 +105,7 @@ public final class RouteAuthorizer {
     private String machine(Rule rule, Exchange exchange) {
         Optional<String> selected = rule.selector().flatMap(exchange::query);
         return switch (rule.scope()) {
-            case MAP -> selected.orElse(defaultMap);
+            case MAP, MAP_QUOTA -> selected.orElse(defaultMap);
             case LOCKS -> selected.orElse(defaultLocks);
             case NAMED_MACHINE -> exchange.parameter();
             case ANY_MACHINE, WHOLE_GROUP, NAMED_GROUP -> "";
@@ -109,6 +119,7 @@ public final class RouteAuthorizer {
             case WHOLE_GROUP -> Permission.onWholeGroup(role, rights.group());
             case NAMED_GROUP -> Permission.onAnyMachine(role, parameter);
             case LOCKS, NAMED_MACHINE -> Permission.onMachine(role, rights.group(), machine);
+            case MAP_QUOTA -> Permission.onEverything(role);
             case MAP -> Permission.onMachine(role, groupOfKey(rights, machine, parameter), machine);
         };
     }

@@ -24,6 +24,16 @@ public interface ForwardingCodec<T> extends Codec<T> {
     }
 
     @Override
+    default boolean requiresAdminOfEverything(byte[] encoded) {
+        return codec().requiresAdminOfEverything(encoded);
+    }
+
+    @Override
+    default String auditAction(byte[] encoded) {
+        return codec().auditAction(encoded);
+    }
+
+    @Override
     default byte[] encode(T value) {
         return codec().encode(value);
     }

@@ -7,6 +7,7 @@ public enum MachineCall {
     HAS_INITIAL_STATE("hasInitialState()"),
     DECODE_COMMAND("the command codec's decode()"),
     REQUIRED_ROLE("the command codec's requiredRole()"),
+    DESCRIBE_ADMIN_COMMAND("the command codec's auditAction() or requiresAdminOfEverything()"),
     APPLY("apply()"),
     CHECK_VERSION("the check of requiredVersion()"),
     ENCODE_RESULT("the result codec's encode()"),

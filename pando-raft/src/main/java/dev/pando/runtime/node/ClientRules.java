@@ -70,7 +70,7 @@ final class ClientRules {
             rule(TailCancel.class, READ, Scope.ANY_MACHINE, TailCancel::requestId, p -> "cancel request"),
             rule(Query.class, READ, Scope.ITS_MACHINE, Query::requestId, p -> "query"),
             rule(Tail.class, READ, Scope.WHOLE_GROUP, Tail::requestId, p -> "tail log"),
-            rule(ExportOpen.class, READ, Scope.WHOLE_GROUP, ExportOpen::requestId, p -> "export snapshot"),
+            rule(ExportOpen.class, READ, Scope.WHOLE_GROUP, ExportOpen::requestId, ClientRules::describe),
             rule(ExportRead.class, READ, Scope.WHOLE_GROUP, ExportRead::requestId, p -> "export snapshot"),
             rule(ExportEntries.class, READ, Scope.WHOLE_GROUP, ExportEntries::requestId, p -> "export entries"),
             rule(Append.class, WRITE, Scope.ITS_MACHINE, p -> NO_REQUEST_ID, ClientRules::describe),
@@ -110,6 +110,10 @@ final class ClientRules {
     private static String describe(Append append) {
         int count = append.payloads().size();
         return count == 1 ? "append 1 entry" : "append " + count + " entries";
+    }
+
+    private static String describe(ExportOpen open) {
+        return open.forBackup() ? "export backup" : "export snapshot";
     }
 
     private static String describe(Transfer transfer) {

@@ -9,9 +9,13 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class RequestGate {
     /** Replaces a sequence number in a rejection that applies to the whole packet. */
     private static final long WHOLE_PACKET = 0;
+
+    private static final Permission ADMIN_OF_EVERYTHING = Permission.onEverything(AccessRole.ADMIN);
 
     private final NodeContext node;
     private final AccessControl access;
@@ -49,6 +55,7 @@ final class RequestGate {
             return admitPayloads(client, append);
         }
         if (!needsCheck(rule.role())) {
+            auditExport(client, packet);
             return packet;
         }
         if (client.isProbe() && packet instanceof Packet.Status) {
@@ -56,6 +63,7 @@ final class RequestGate {
         }
         Optional<String> denial = authorizeRequest(client, packet);
         if (denial.isEmpty()) {
+            auditExport(client, packet);
             return packet;
         }
         Packet.Refusal reason = client.denial(denial.get());
@@ -75,7 +83,7 @@ final class RequestGate {
     /** Checks an open request again. Returns false if the client has been sent a denial. */
     boolean readmit(ClientCaller client, Packet request) {
         Permission needed = permissionFor(request);
-        if (needed != null && access.allows(client.principal(), needed)) {
+        if (allows(client, needed)) {
             return true;
         }
         Packet admitted = admit(client, request);
@@ -108,7 +116,7 @@ final class RequestGate {
     /** Decides on a packet other than an append. Returns the message of the denial, if it is denied. */
     private Optional<String> authorizeRequest(ClientCaller client, Packet packet) {
         if (!isPing(packet)) {
-            return authorize(client, packet, permissionFor(packet));
+            return authorize(client, actionOf(packet), permissionFor(packet));
         }
         // Every client pings by itself, so auditing its pings would hide the denials that matter.
         if (maySeeStatus(client)) {
@@ -135,12 +143,22 @@ final class RequestGate {
         return role == null ? null : Permission.onMachine(role, group, roles.nameOf(id, target));
     }
 
-    /** Decides on a request, and audits the decision. Returns the message of the denial, if it is denied. */
-    private Optional<String> authorize(ClientCaller client, Packet packet, @Nullable Permission needed) {
+    private String actionOf(Packet packet) {
         String action = ruleOf(packet).action().apply(packet);
-        if (packet instanceof Packet.Leave) {
-            action += ": member " + node.self();
+        return packet instanceof Packet.Leave ? action + ": member " + node.self() : action;
+    }
+
+    /** Audits an admitted request for all of the group's data, whose role alone would give it no line. */
+    private void auditExport(ClientCaller client, Packet packet) {
+        if (packet instanceof Packet.ExportOpen) {
+            access.audit().allowed(client.caller(), actionOf(packet), Permission.onWholeGroup(AccessRole.READ, group));
+        } else if (packet instanceof Packet.Tail || packet instanceof Packet.ExportEntries) {
+            access.auditLogRead(client.caller(), actionOf(packet), group);
         }
+    }
+
+    /** Decides on a request, and audits the decision. Returns the message of the denial, if it is denied. */
+    private Optional<String> authorize(ClientCaller client, String action, @Nullable Permission needed) {
         if (needed == null) {
             return authorizeUnknownRole(client, action);
         }
@@ -152,7 +170,7 @@ final class RequestGate {
     private Optional<String> authorizeUnknownRole(ClientCaller client, String action) {
         Policy policy = access.policy();
         boolean isAuditOnly = policy != null && !policy.isEnforced();
-        if (client.principal().isMember() || isAuditOnly) {
+        if (client.principal().isMember() || isAuditOnly || !access.isEnabled()) {
             String denial = access.check(client.caller(), action, Permission.onWholeGroup(AccessRole.ADMIN, group));
             return Optional.ofNullable(denial);
         }
@@ -186,12 +204,7 @@ final class RequestGate {
         if (!needsCheck(role)) {
             return append;
         }
-        boolean isAllowed;
-        if (hasRole(client, append, role)) {
-            isAllowed = authorizeOrReject(client, append, role);
-        } else {
-            isAllowed = authorizeOrRejectInOrder(client, append);
-        }
+        boolean isAllowed = authorizeOrReject(client, append, needsOf(client, append, role));
         if (!isAllowed) {
             return null;
         }
@@ -201,58 +214,89 @@ final class RequestGate {
         return append;
     }
 
-    /** Returns whether the client has a role on the append's state machine. Neither audits nor responds. */
-    private boolean hasRole(ClientCaller client, Packet.Append append, @Nullable AccessRole role) {
-        Permission needed = onMachine(role, append.machine(), append.target());
+    /** An action for the audit log, and the permission that it needs. */
+    private record Need(String action, @Nullable Permission permission) {}
+
+    /** Returns one need for each payload, or one for all if they are ordinary commands that the client may submit. */
+    private List<Need> needsOf(ClientCaller client, Packet.Append append, @Nullable AccessRole highestRole) {
+        Permission highest = onMachine(highestRole, append.machine(), append.target());
+        if (highestRole != AccessRole.ADMIN && allows(client, highest)) {
+            return List.of(new Need(actionOf(append), highest));
+        }
+        return append.payloads().stream()
+                .map(payload -> needOf(append, payload))
+                .toList();
+    }
+
+    private Need needOf(Packet.Append append, byte[] payload) {
+        AccessRole role = roles.ofCommands(append.machine(), List.of(payload));
+        Permission onMachine = onMachine(role, append.machine(), append.target());
+        if (onMachine == null || role != AccessRole.ADMIN) {
+            return new Need(actionOf(append), onMachine);
+        }
+        RequestRoles.AdminCommand command = roles.describe(append.machine(), payload);
+        if (command == null) {
+            return new Need(actionOf(append), null);
+        }
+        Permission needed = command.needsEverything() ? ADMIN_OF_EVERYTHING : onMachine;
+        return new Need(command.action() + " for " + onMachine.resource(), needed);
+    }
+
+    /** Decides without auditing or responding. */
+    private boolean allows(ClientCaller client, @Nullable Permission needed) {
         return needed != null && access.allows(client.principal(), needed);
     }
 
-    /**
-     * Decides on each payload, for a client that lacks the highest role among them. The rejection must name the first
-     * denied payload, because an older client assumes that those before it may be in the log.
-     */
-    private boolean authorizeOrRejectInOrder(ClientCaller client, Packet.Append append) {
-        for (byte[] payload : append.payloads()) {
-            AccessRole role = roles.ofCommands(append.machine(), List.of(payload));
-            if (hasRole(client, append, role)) {
-                continue;
-            }
-            boolean isAllowed = authorizeOrReject(client, append, role);
-            if (!isAllowed) {
+    /** Decides on an append, and audits that. Returns false if the client has been sent a denial. */
+    private boolean authorizeOrReject(ClientCaller client, Packet.Append append, List<Need> needs) {
+        for (Need need : inOrderOfDecision(client, needs)) {
+            Optional<String> denial = authorize(client, need.action(), need.permission());
+            if (denial.isPresent()) {
+                reject(client, append, client.denial(denial.get()), deniedSequence(append, needs, need));
                 return false;
             }
         }
-        return authorizeOrReject(client, append, roles.ofCommands(append.machine(), append.payloads()));
+        return true;
     }
 
-    /** Decides on the payloads that need a role, and audits that. Returns false if the client has been sent a denial. */
-    private boolean authorizeOrReject(ClientCaller client, Packet.Append append, @Nullable AccessRole role) {
-        Permission needed = onMachine(role, append.machine(), append.target());
-        Optional<String> denial = authorize(client, append, needed);
-        if (denial.isPresent()) {
-            reject(client, append, client.denial(denial.get()), deniedSequence(append, role));
+    /**
+     * Puts the unmet needs first, so that no command of a rejected packet is audited as allowed. The packet's ordinary
+     * commands share a line, while each admin command gets its own.
+     */
+    private List<Need> inOrderOfDecision(ClientCaller client, List<Need> needs) {
+        if (needs.size() == 1) {
+            return needs;
         }
-        return denial.isEmpty();
+        List<Need> unmet = new ArrayList<>();
+        List<Need> met = new ArrayList<>();
+        Set<Need> seen = new HashSet<>();
+        for (Need need : needs) {
+            Permission permission = need.permission();
+            boolean isNew = seen.add(need);
+            boolean isAdmin = permission != null && permission.role() == AccessRole.ADMIN;
+            if (isNew || isAdmin) {
+                List<Need> part = allows(client, permission) ? met : unmet;
+                part.add(need);
+            }
+        }
+        return Stream.concat(unmet.stream(), met.stream()).toList();
     }
 
-    /** Returns the sequence number of the first payload that needs the role, or {@link #WHOLE_PACKET} if all do. */
-    private long deniedSequence(Packet.Append append, @Nullable AccessRole role) {
-        List<Boolean> needsRole = append.payloads().stream()
-                .map(payload -> roles.ofCommands(append.machine(), List.of(payload)) == role)
-                .toList();
-        if (!needsRole.contains(false)) {
-            return WHOLE_PACKET;
-        }
-        int firstOffset = Math.max(0, needsRole.indexOf(true));
-        return append.firstSequence() + firstOffset;
+    /**
+     * Returns the sequence number of the first denied payload, because an older client assumes that those before it may
+     * be in the log. Returns {@link #WHOLE_PACKET} if all payloads need the same permission.
+     */
+    private static long deniedSequence(Packet.Append append, List<Need> needs, Need denied) {
+        boolean areAllDenied = needs.stream().allMatch(need -> Objects.equals(need.permission(), denied.permission()));
+        return areAllDenied ? WHOLE_PACKET : append.firstSequence() + needs.indexOf(denied);
     }
 
     /**
      * Handles commands for a state machine that this member lacks. The leader may have it, and its commands may need
-     * any role, so only an admin's commands are forwarded.
+     * any role, so only those of an administrator of everything are forwarded.
      */
     private @Nullable Packet admitWithoutCodec(ClientCaller client, Packet.Append append) {
-        if (access.allows(client.principal(), Permission.onWholeGroup(AccessRole.ADMIN, group))) {
+        if (allows(client, ADMIN_OF_EVERYTHING)) {
             return append;
         }
         boolean isOnOthers = roles.isListed(append.machine());

@@ -2,6 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.AccessRole;
 import dev.pando.Authorizer;
+import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
@@ -12,6 +13,7 @@ import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.transport.Packet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -104,14 +106,36 @@ final class RequestRoles {
             }
             return highest;
         } catch (Throwable e) { // the call changes no state, so even an Error fails only this request
-            failureCount++;
-            boolean isPowerOfTwo = Long.bitCount(failureCount) == 1;
-            if (isPowerOfTwo) { // callers can repeat the failure, so the interval between warnings doubles
-                log.log(Level.WARN, Failures.contained(e), "requiredRole() of state {} failed.", type);
-            }
+            reportFailure("requiredRole()", type, e);
             return null;
         } finally {
             calls.exit();
+        }
+    }
+
+    /** What a codec states about a command that needs the role {@code ADMIN}. */
+    record AdminCommand(String action, boolean needsEverything) {}
+
+    /** Describes a command for which {@link #ofCommands} has returned {@code ADMIN}; null if the codec fails. */
+    @Nullable AdminCommand describe(int machine, byte[] command) {
+        MachineType<?, ?> type = Objects.requireNonNull(registry.type(machine));
+        calls.enter(type.name(), MachineCall.DESCRIBE_ADMIN_COMMAND);
+        try {
+            Codec<?> codec = type.commands();
+            return new AdminCommand(codec.auditAction(command), codec.requiresAdminOfEverything(command));
+        } catch (Throwable e) { // the calls change no state, so even an Error fails only this request
+            reportFailure("auditAction() or requiresAdminOfEverything()", type, e);
+            return null;
+        } finally {
+            calls.exit();
+        }
+    }
+
+    private void reportFailure(String method, MachineType<?, ?> type, Throwable failure) {
+        failureCount++;
+        boolean isPowerOfTwo = Long.bitCount(failureCount) == 1;
+        if (isPowerOfTwo) { // callers can repeat the failure, so the interval between warnings doubles
+            log.log(Level.WARN, Failures.contained(failure), "{} of state {} failed.", method, type);
         }
     }
 }
