@@ -40,7 +40,7 @@ public record ChainExpiry(String subject, long epochMs) {
 
     /** Returns the expiry of this side's chain, including its CA. Java ignores a root's dates, but curl does not. */
     static ChainExpiry ofOwn(X509Certificate[] chain, List<X509Certificate> trusted) {
-        return of(Issuers.pathOf(chain, trusted).toArray(Certificate[]::new), Instant.MIN);
+        return of(Issuers.verifiedPathOf(chain, trusted).toArray(Certificate[]::new), Instant.MIN);
     }
 
     static Instant endOf(X509Certificate certificate) {

@@ -50,6 +50,11 @@ public final class TestAuthority {
 
     /** An issued certificate and its key, as PEM. The key is in OpenSSL's traditional format. */
     public record Issued(String certificate, String key, KeyPair keys) {
+        /** Appends PEM certificates to the chain. */
+        public Issued followedBy(String issuers) {
+            return new Issued(certificate + issuers, key, keys);
+        }
+
         /** Writes or replaces the certificate, key and CA files with this base name. */
         public TlsOptions in(Path directory, String name, TestAuthority... trusted) {
             StringBuilder authorities = new StringBuilder();
@@ -101,9 +106,12 @@ public final class TestAuthority {
     /** Issues a member's chain through an intermediate authority, whose validity has its middle at that time. */
     public Issued memberOfIntermediate(Instant midlife) {
         TestAuthority intermediate = new TestAuthority("intermediate");
-        String link = pem(certificate(intermediate.keys, intermediate.name, midlife, new BasicConstraints(true)));
-        Issued leaf = intermediate.member();
-        return new Issued(leaf.certificate() + link, leaf.key(), leaf.keys());
+        return intermediate.member().followedBy(sign(intermediate, midlife));
+    }
+
+    /** Returns a CA certificate for another CA's name and key, as PEM. Its validity has its middle at that time. */
+    public String sign(TestAuthority other, Instant midlife) {
+        return pem(certificate(other.keys, other.name, midlife, new BasicConstraints(true)));
     }
 
     /** Issues a certificate without alternative names that has an extension, such as a key usage. */
