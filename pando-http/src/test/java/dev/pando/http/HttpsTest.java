@@ -250,6 +250,29 @@ class HttpsTest {
         }
     }
 
+    /** On Kubernetes, clients add the dot to skip the DNS search list. */
+    @Test
+    void hostMayEndInADotAndAnUnlistedHostIsNamed() throws Exception {
+        TlsOptions tls = CA.issue("DNS:pando.test", "DNS:*.pando.test").in(dir, "member", CA);
+        try (HttpServer server = HttpServer.options().tls(tls).start(member, ":0")) {
+            assertThat(responseForHost(server, "pando.test.:8080")).startsWith("HTTP/1.1 200");
+            assertThat(responseForHost(server, "Pod-0.pando.test.")).startsWith("HTTP/1.1 200");
+            assertThat(responseForHost(server, "other.test."))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("certificate does not list the host 'other.test.'");
+        }
+    }
+
+    private static String responseForHost(HttpServer server, String host) throws Exception {
+        SSLContext context = trusting(CA, CA.client()).sslContext();
+        try (Socket socket = context.getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), server.uri().getPort())) {
+            String request = "GET /status HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     private static void requestStatus(Socket socket) throws IOException {
         socket.getOutputStream()
                 .write("GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
