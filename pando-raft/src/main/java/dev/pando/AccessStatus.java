@@ -2,7 +2,9 @@ package dev.pando;
 
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The access policy that one member or host uses. Each server decides by its own policy, so all should report the same
@@ -14,7 +16,7 @@ import java.util.Optional;
  * @param certificateProblem says that the policy denies this server's own certificate, or that of a server which it is
  *     trying to reach; otherwise empty. Since 0.5
  * @param certificateExpiry when the first certificate expires in the chain from this server's own to its root CA; empty
- *     without TLS files. Since 0.5
+ *     without TLS files. {@link #equals} ignores it. Since 0.5
  * @apiNote Application API.
  * @since 0.4
  */
@@ -25,12 +27,28 @@ public record AccessStatus(
         long denials,
         String certificateProblem,
         Optional<Instant> certificateExpiry) {
-    /** The status of a server that has neither a policy nor TLS files. */
+    /** The status of a server that has no policy. */
     public static final AccessStatus OFF = new AccessStatus(Mode.OFF, "", "", 0);
 
     /** Creates a status that says nothing about certificates. */
     public AccessStatus(Mode mode, String hash, String problem, long denials) {
         this(mode, hash, problem, denials, "", Optional.empty());
+    }
+
+    /** Ignores the expiry, so that a server without a policy equals {@link #OFF} whatever its certificate. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof AccessStatus that
+                && mode == that.mode
+                && Objects.equals(hash, that.hash)
+                && Objects.equals(problem, that.problem)
+                && denials == that.denials
+                && Objects.equals(certificateProblem, that.certificateProblem);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(mode, hash, problem, denials, certificateProblem);
     }
 
     /** How a server decides. */

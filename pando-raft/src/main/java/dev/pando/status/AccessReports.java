@@ -33,7 +33,10 @@ public final class AccessReports {
 
     /** Returns the events, followed by the policies of a status. */
     static List<Packet.MemberEvent> append(List<Packet.MemberEvent> events, Status status) {
-        if (status.access().equals(AccessStatus.OFF) && status.peerAccess().isEmpty()) {
+        boolean hasExpiry = status.access().certificateExpiry().isPresent();
+        if (status.access().equals(AccessStatus.OFF)
+                && !hasExpiry
+                && status.peerAccess().isEmpty()) {
             return events;
         }
         List<Packet.MemberEvent> all = new ArrayList<>(events);
