@@ -55,10 +55,13 @@ final class RecipeAccessTest {
                 .segmentBytes(64 << 10)
                 .dataDir(dir.resolve("data"))
                 .accessFile(grant(roleAndResource));
-        options = ReplicatedMap.register(ReplicatedMap.register(options, "a"), "b");
-        options = ReplicatedQueue.register(ReplicatedLock.register(options, "locks"), "queue");
-        member = options.start("127.0.0.1:0");
+        member = withRecipes(options).start("127.0.0.1:0");
         client = PandoClient.connect(member.self().address());
+    }
+
+    private static RaftOptions withRecipes(RaftOptions options) {
+        RaftOptions withMaps = ReplicatedMap.register(ReplicatedMap.register(options, "a"), "b");
+        return ReplicatedQueue.register(ReplicatedLock.register(withMaps, "locks"), "queue");
     }
 
     @AfterEach
@@ -99,6 +102,39 @@ final class RecipeAccessTest {
             assertEndsWithDenial(quota.setDefaultAsync(1L << 40));
         }
         queue.limitDeliveries(1);
+    }
+
+    @Test
+    void quotaChangeInATransactionQueryOrRawEntryHasNoEffect() throws IOException {
+        start("write *\ngrant anonymous admin */a");
+        MapCommand change = new MapCommand.SetQuota(new QuotaChange(/* isDefault= */ true, /* bytes= */ 1));
+        MapCommand transaction = new MapCommand.Transaction(List.of(), List.of(change), /* fingerprint= */ 0);
+        var machine = client.machine(ReplicatedMap.type("a"));
+
+        assertThatThrownBy(() -> machine.submit(transaction)).isInstanceOf(RuntimeException.class);
+        machine.read(change);
+        assertThatThrownBy(() -> client.append(MapCommand.CODEC.encode(change)))
+                .hasMessageContaining("Submit a command");
+
+        ReplicatedMap.of(client, "a").put("k", new byte[100]);
+    }
+
+    @Test
+    void quotaChangeThroughAWitnessIsDenied() throws IOException {
+        start("admin */a");
+        RaftOptions options = Raft.options()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .segmentBytes(64 << 10)
+                .accessFile(dir.resolve("access"));
+        List<String> via = List.of(member.self().address());
+        try (Member second = withRecipes(options).dataDir(dir.resolve("second")).join("127.0.0.1:0", via);
+                Member witness =
+                        options.witness().dataDir(dir.resolve("witness")).join("127.0.0.1:0", via);
+                PandoClient indirect = PandoClient.connect(witness.self().address())) {
+            assertEndsWithDenial(ReplicatedMap.of(indirect, "a").quota().setDefaultAsync(1));
+
+            ReplicatedMap.of(second, "a").put("k", new byte[100]);
+        }
     }
 
     @Test

@@ -63,7 +63,8 @@ record MapBudget(
     /**
      * Returns each map's share. New groups get shares even when the budget is used up, so the excess over the budget is
      * deducted: otherwise, creating groups could fill the heap. A single oversized map, or one with an administrator's
-     * quota, causes no excess, because that would end the shares of all others.
+     * quota, causes no excess, because that would shrink the shares of all others. A burst into several maps can cause
+     * any excess, so a sixteenth of each share always remains.
      */
     private long shareOf(List<Usage> usages) {
         long countedBytes = usages.stream()
@@ -71,7 +72,7 @@ record MapBudget(
                 .mapToLong(map -> Math.min(map.bytes(), limitBytes))
                 .sum();
         long excessBytes = Math.max(0, countedBytes - limitBytes);
-        long allSharesBytes = Math.max(0, limitBytes / 4 - excessBytes);
+        long allSharesBytes = Math.max(limitBytes / 64, limitBytes / 4 - excessBytes);
         return allSharesBytes / Math.max(1, usages.size());
     }
 

@@ -126,8 +126,20 @@ class MapBudgetTest {
         assertThat(maps.get(1).quotaBytes()).isGreaterThanOrEqualTo(LIMIT / 8);
     }
 
+    /** The maps filled up between two scans, or their leaders are on hosts with more memory to divide. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 10})
+    void mapsThatTogetherExceedTheBudgetLeaveAnEmptyMapTheSmallestShare(int full) {
+        List<Usage> maps = equalMaps(full * LIMIT * 3 / 4, full);
+        maps.add(withDefaultQuota(0, Usage.UNLIMITED));
+
+        fill(RESERVING, maps, full);
+
+        assertThat(maps.get(full).quotaBytes()).isGreaterThanOrEqualTo(LIMIT / 64 / maps.size());
+    }
+
     @Test
-    void creatingAndFillingGroupsOneByOneEndsBelowFiveQuartersOfTheBudget() {
+    void creatingAndFillingGroupsOneByOneEndsNearFiveQuartersOfTheBudget() {
         long limit = 1 << 30;
         MapBudget budget = MapBudget.of(limit, /* reservesShares= */ true);
         List<Usage> maps = equalMaps(limit, ONE_MAP);
@@ -137,7 +149,7 @@ class MapBudgetTest {
             budget = fill(budget, maps, maps.size());
         }
 
-        assertThat(budget.totalBytes()).isLessThan(limit * 5 / 4);
+        assertThat(budget.totalBytes()).isLessThan(limit * 13 / 10);
         assertThat(budget.shareBytes()).isPositive();
     }
 
