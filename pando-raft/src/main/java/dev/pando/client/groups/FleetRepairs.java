@@ -240,13 +240,17 @@ public final class FleetRepairs {
         }
         checkMayMerge(own, other);
         Command.Invite invitation = new Command.Invite(other.address(), other.fleet());
-        return census.call(own, new Request.Commit(invitation)).thenCompose(done -> awaitEntry(address, own.fleet()));
+        String hint = other.lacksPolicy() && !own.lacksPolicy()
+                ? " It has no access policy. Restart it with --access-file, or with --allow-no-policy."
+                : "";
+        return census.call(own, new Request.Commit(invitation))
+                .thenCompose(done -> awaitEntry(address, own.fleet(), hint));
     }
 
-    private CompletableFuture<Boolean> awaitEntry(String address, ClusterId fleet) {
+    private CompletableFuture<Boolean> awaitEntry(String address, ClusterId fleet, String hint) {
         return await(
                 () -> describe(address).thenApply(host -> hasEntered(host, fleet)),
-                "The merge is recorded, but host " + address + " has not entered fleet " + fleet + " yet.");
+                "The merge is recorded, but host " + address + " has not entered fleet " + fleet + " yet." + hint);
     }
 
     private static boolean hasEntered(HostInfo host, ClusterId fleet) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.pando.HostedGroup;
+import dev.pando.JoinException;
 import dev.pando.NoLeaderException;
 import dev.pando.Readiness;
 import dev.pando.StorageFailedException;
@@ -228,10 +229,17 @@ final class Enrolment {
                 .thenCompose(this::enterOrFormFleet)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        stopDiscovery();
-                        report(failure);
+                        onFailureToEnter(failure);
                     }
                 });
+    }
+
+    private void onFailureToEnter(Throwable failure) {
+        stopDiscovery();
+        boolean isStopping = Failures.unchecked(failure) instanceof JoinException; // see FleetPolicyCheck
+        if (!isStopping) {
+            report(failure);
+        }
     }
 
     private boolean isOfOtherFleet(ReplicaView replica) {

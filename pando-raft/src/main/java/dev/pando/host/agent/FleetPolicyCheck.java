@@ -77,9 +77,14 @@ record FleetPolicyCheck(FleetHost host, FleetHost.Resources resources, Hosts hos
         return PolicyRequirement.enforces(other.details().access());
     }
 
+    /** A rebuild gives the same hosts a new fleet id. Declining would protect nothing, and block the recovery. */
+    private boolean sharesFleetWithAll(List<HostInfo> others) {
+        return enrolment.hasFleet() && others.stream().map(HostInfo::address).allMatch(enrolment.contacts()::contains);
+    }
+
     private CompletableFuture<Boolean> decide(List<HostInfo> others) {
         boolean doAllEnforce = !others.isEmpty() && others.stream().allMatch(FleetPolicyCheck::enforces);
-        if (!isNeeded() || !doAllEnforce) {
+        if (!isNeeded() || !doAllEnforce || sharesFleetWithAll(others)) {
             return completedFuture(true);
         }
         String message = "Host " + resources.address() + " has no access policy, but "
@@ -87,11 +92,11 @@ record FleetPolicyCheck(FleetHost host, FleetHost.Resources resources, Hosts hos
                 + PolicyRequirement.REMEDY;
         boolean servesAlready = enrolment.hasFleet()
                 || (enrolment.isStandalone() && !host.views().isEmpty());
-        NotDoneException rejection = new NotDoneException(message);
+        RuntimeException rejection = servesAlready ? new NotDoneException(message) : new JoinException(message);
         if (servesAlready) {
             enrolment.report(rejection);
         } else {
-            host.fail(new JoinException(message));
+            host.fail(rejection);
         }
         return CompletableFuture.failedFuture(rejection);
     }

@@ -4,6 +4,7 @@ import dev.pando.Fleet;
 import dev.pando.HostOptions;
 import dev.pando.HostStatus;
 import dev.pando.HostedGroup;
+import dev.pando.JoinException;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.mux.Multiplexer;
@@ -203,8 +204,9 @@ public final class HostRuntime {
             return;
         }
         if (cause != null) {
+            Throwable trace = cause instanceof JoinException ? null : cause; // a rejection explains itself
             resources.log.log(
-                    Level.ERROR, cause, "The host is stopping after a failure: {}", Failures.messageOf(cause));
+                    Level.ERROR, trace, "The host is stopping after a failure: {}", Failures.messageOf(cause));
         }
         resources.fleet.close();
         EventLoop loop = resources.loop(LoopKind.DISK, "pando-host-shutdown-reader");

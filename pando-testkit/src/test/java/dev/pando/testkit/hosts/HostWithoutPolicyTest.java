@@ -2,16 +2,22 @@ package dev.pando.testkit.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Fleet;
 import dev.pando.JoinException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.client.hosts.HostRequests;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Request;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host whose options omit the access policy must not open a fleet or a group that enforces one. */
 @Tag("slow")
@@ -36,6 +42,10 @@ final class HostWithoutPolicyTest {
         SimulatedHost host = fleet.hosts.add();
         host.configure(options -> options.join(first.get(0).address()));
         return host;
+    }
+
+    private static Optional<ClusterId> fleetOf(SimulatedHost host) {
+        return host.runtime().fleet().flatMap(Fleet::id);
     }
 
     private void assertStops(SimulatedHost host) {
@@ -128,5 +138,59 @@ final class HostWithoutPolicyTest {
         host.tune(RaftOptions::allowNoPolicy);
         fleet.restart(host);
         fleet.assertIntact("orders");
+    }
+
+    @Test
+    void aHostThatDeclinesAMergeKeepsServingAndEntersOnceItHasThePolicy() {
+        form();
+        SimulatedHost open = fleet.addHost();
+        Goal creation = Goal.creation(Goal.Kind.ENSURE, List.of("own"), /* replicas= */ 1);
+        FleetScenario.assertDone(fleet.await(fleet.callerOf(List.of(open)).run(creation)));
+
+        Throwable failure =
+                fleet.failureOf(fleet.callerOf(first).client().repairs().merge(open.address()));
+
+        assertThat(fleetOf(open)).isNotEqualTo(fleetOf(first.get(0)));
+        fleet.append(open, "own", "entry");
+        open.kill();
+        open.tune(ENFORCING);
+        fleet.restart(open);
+        fleet.awaitEnrolled(fleet.hosts());
+        assertThat(fleet.state().groups()).containsOnlyKeys("orders", "own");
+        assertThat(failure).hasMessageContaining("--access-file");
+    }
+
+    @Test
+    void aHostThatTheFleetHasAdmittedFollowsARebuild() {
+        form();
+        SimulatedHost open = first.get(2);
+        open.kill();
+        open.tune(RaftOptions::allowNoPolicy);
+        fleet.restart(open);
+        fleet.runFor(5_000);
+        open.tune(UnaryOperator.identity());
+        fleet.group(FleetScenario.METADATA).setStanding(GroupHistory.Standing.DELETED);
+        List<SimulatedHost> lost = first.subList(1, 3);
+        lost.forEach(SimulatedHost::crash);
+        fleet.runFor(10_000);
+
+        fleet.await(fleet.caller().client().rebuild());
+        fleet.restart(open);
+
+        fleet.eventually(() -> fleetOf(open).equals(fleetOf(first.get(0))), "the host to follow");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aClientFormsNoFleetAroundTheOnlyHostWithoutAPolicy(int number) {
+        SimulatedHost open = first.get(number);
+        first.forEach(host -> host.tune(ENFORCING));
+        open.tune(UnaryOperator.identity());
+        first.forEach(fleet::restart);
+
+        var unused = fleet.caller().run(FleetScenario.creation("orders"));
+
+        fleet.eventually(() -> !open.isUp(), "the host to stop");
+        assertThat(open.failure()).hasMessageContaining("--access-file");
     }
 }

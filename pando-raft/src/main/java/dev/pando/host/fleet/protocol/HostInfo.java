@@ -97,6 +97,10 @@ public record HostInfo(
         return certificates.orElse(CertificateState.NONE).addTo(details().access());
     }
 
+    public boolean lacksPolicy() {
+        return details().access().mode() == AccessStatus.Mode.OFF;
+    }
+
     public Provenance provenance() {
         return secondExtension.orElse(Provenance.NONE);
     }

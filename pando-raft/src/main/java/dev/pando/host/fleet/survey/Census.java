@@ -210,7 +210,8 @@ public final class Census {
     }
 
     /**
-     * Asks the healthy host with the lowest id to form a fleet, so that callers who race mostly ask the same host.
+     * Asks the healthy host with the lowest id to form a fleet, so that callers who race mostly ask the same host. For a new
+     * fleet, a host with an access policy comes first, because only the hosts that enter check for a forgotten one.
      *
      * @param replaced the fleet to rebuild, or {@link ClusterId#UNKNOWN} to form one from hosts that have none
      */
@@ -219,6 +220,7 @@ public final class Census {
                 found().stream().filter(host -> host.fleet().equals(replaced)).toList();
         Comparator<HostInfo> bestFirst = Comparator.comparing(Census::isImpaired)
                 .thenComparing(host -> !host.problem().isEmpty())
+                .thenComparing(host -> replaced.equals(ClusterId.UNKNOWN) && host.lacksPolicy())
                 .thenComparing(host -> Objects.requireNonNull(host.id()));
         HostInfo first = Collections.min(members, bestFirst);
         return call(first, new Request.Bootstrap(replaced, hostsToAwait(members)));
