@@ -6,10 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.host.HostDirectory;
+import dev.pando.testsupport.RealClock;
+import dev.pando.transport.TlsOptions;
+import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +27,8 @@ final class ForgottenAccessPolicyTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final Authorizer NOTHING = (principal, role, group, machine) -> false;
     private static final RaftOptions OPTIONS = TestOptions.realClock().segmentBytes(64 << 10);
+
+    private final TestAuthority authority = new TestAuthority("authority");
 
     @TempDir
     private Path folder;
@@ -44,8 +52,9 @@ final class ForgottenAccessPolicyTest {
     }
 
     @Test
-    void theStartOfAJoiningHostFails() {
-        try (Host guarded = in("first").authorizer(NOTHING).host(LISTEN, group -> OPTIONS)) {
+    void theStartOfAJoiningHostFailsWithoutAStackTrace() throws ReflectiveOperationException {
+        try (CapturedLog log = new CapturedLog();
+                Host guarded = in("first").authorizer(NOTHING).host(LISTEN, group -> OPTIONS)) {
             HostOptions joining = HostOptions.defaults().join(guarded.address());
 
             assertThatThrownBy(() ->
@@ -54,6 +63,7 @@ final class ForgottenAccessPolicyTest {
                     .hasMessageContaining("--access-file");
 
             assertThat(guarded.fleet()).isEmpty();
+            assertThat(log.lines()).noneMatch(line -> line.startsWith("\tat ") || line.contains("is waiting"));
         }
     }
 
@@ -89,5 +99,89 @@ final class ForgottenAccessPolicyTest {
             assertThat(host.member("orders")).isPresent();
         }
         assertThat(marker).doesNotExist();
+    }
+
+    private RaftOptions withTlsIn(String name) {
+        return in(name).tls(authority.memberNamed("CN=" + name).in(folder, name, authority));
+    }
+
+    private PandoClient connect(Member member) {
+        TlsOptions tls = authority.clientNamed("CN=ann").in(folder, "ann", authority);
+        return PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT, tls);
+    }
+
+    private Path backup() throws IOException {
+        Path file = folder.resolve("backup");
+        try (Member source = in("source").start(LISTEN);
+                PandoClient client = PandoClient.connect(source.self().address());
+                OutputStream out = Files.newOutputStream(file)) {
+            client.backup(out);
+        }
+        return file;
+    }
+
+    @Test
+    void aTlsServerWithoutAPolicyReportsOffAndItsExpiry() {
+        try (Member member = withTlsIn("member").start(LISTEN);
+                PandoClient client = connect(member);
+                Host host = withTlsIn("host").host(LISTEN, group -> OPTIONS)) {
+            for (AccessStatus access : List.of(
+                    member.status().access(),
+                    client.status().access(),
+                    host.status().access())) {
+                assertThat(access).isEqualTo(AccessStatus.OFF).hasSameHashCodeAs(AccessStatus.OFF);
+                assertThat(access.certificateExpiry()).isPresent();
+            }
+        }
+    }
+
+    @Test
+    void onlyARestoreWithTlsThatOmitsThePolicyWarns() throws Exception {
+        Path backup = backup();
+        try (CapturedLog log = new CapturedLog()) {
+            in("plain").restore(LISTEN, backup).close();
+            withTlsIn("guarded").authorizer(NOTHING).restore(LISTEN, backup).close();
+            withTlsIn("declared").allowNoPolicy().restore(LISTEN, backup).close();
+            assertThat(log.lines()).noneMatch(line -> line.contains("--access-file"));
+
+            withTlsIn("open").restore(LISTEN, backup).close();
+            withTlsIn("open").resume(LISTEN).close();
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains("--access-file"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void aHostWarnsOnceForAllRestoredGroups() throws Exception {
+        Path backup = backup();
+        RaftOptions options = withTlsIn("host");
+        try (CapturedLog log = new CapturedLog();
+                Host host = options.host(LISTEN, group -> OPTIONS);
+                PandoClient client = PandoClient.connect(List.of(host.address()), RealClock.TIMEOUT, options.tls())) {
+            client.groups().restore(Map.of("a", backup, "b", backup), /* replicas= */ 1, /* advanceIndexBy= */ 0);
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains("--access-file"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void aDirectoryWithOnlyTheMarkerIsEmptyButNeedsAPolicy() throws IOException {
+        Path backup = backup();
+        Map<String, Consumer<RaftOptions>> starts = Map.of(
+                "started", options -> options.start(LISTEN).close(),
+                "restored", options -> options.restore(LISTEN, backup).close(),
+                "host", options -> options.host(LISTEN, group -> OPTIONS).close());
+
+        for (String name : starts.keySet()) {
+            Path directory = Files.createDirectory(folder.resolve(name));
+            Files.createFile(directory.resolve(PolicyMarker.NAME));
+
+            assertThatThrownBy(() -> starts.get(name).accept(in(name))).hasMessageContaining("its last run");
+            starts.get(name).accept(in(name).authorizer(NOTHING));
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.transport;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
+import java.util.Optional;
 
 /**
  * The handshake response: the reply to a {@link Hello}.
@@ -25,7 +26,7 @@ public sealed interface Verdict {
      * @param descent the clusters from which its cluster was recovered
      * @param maxAppendBytes its size limit for a client's new appends; lower than {@code maxEntryBytes} if the cluster
      *     has or had a higher limit. Since 0.5
-     * @param waivesPolicyCheck whether a joining member need not ask if the cluster enforces an access policy. Since 0.5
+     * @param expectsPolicy whether it expects a new member to have an access policy; empty if not stated. Since 0.5
      */
     record Welcome(
             int level,
@@ -37,7 +38,7 @@ public sealed interface Verdict {
             int electionTimeoutMs,
             Descent descent,
             int maxAppendBytes,
-            boolean waivesPolicyCheck)
+            Optional<Boolean> expectsPolicy)
             implements Verdict {
         /** Creates a welcome that allows appends of any size that the connection carries. */
         public Welcome(
@@ -59,7 +60,7 @@ public sealed interface Verdict {
                     electionTimeoutMs,
                     descent,
                     maxEntryBytes,
-                    /* waivesPolicyCheck= */ false);
+                    /* expectsPolicy= */ Optional.empty());
         }
 
         /** Creates the welcome of a member whose cluster was not created by a recovery. */
@@ -92,7 +93,7 @@ public sealed interface Verdict {
                     electionTimeoutMs,
                     descent,
                     maxAppendBytes,
-                    waivesPolicyCheck);
+                    expectsPolicy);
         }
     }
 

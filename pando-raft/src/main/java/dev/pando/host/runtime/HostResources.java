@@ -21,12 +21,14 @@ import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.env.PolicyRecord;
+import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.event.Level;
@@ -57,6 +59,8 @@ final class HostResources {
 
     /** Releases what has been acquired, the latest first. */
     private final Deque<Runnable> cleanup = new ArrayDeque<>();
+
+    private final AtomicBoolean hasRestored = new AtomicBoolean();
 
     /**
      * Locks the data directory, replays the journal and binds the address. If that fails, closes the environment.
@@ -135,6 +139,14 @@ final class HostResources {
             EventLoop refresher = loop(LoopKind.NOTIFIER, "pando-host-access");
             cleanup.push(refresher::close);
             AccessLifecycle.refreshOn(refresher, access, policy);
+        }
+    }
+
+    /** Warns at the first restore, if the host may have forgotten its access policy. Called by any thread. */
+    void warnOfOpenRestore() {
+        boolean isFirst = hasRestored.compareAndSet(false, true);
+        if (isFirst) {
+            PolicyRequirement.warnOfOpenRestore(access.status(), options, log);
         }
     }
 

@@ -83,6 +83,9 @@ final class ReplicaLaunch {
 
     /** @param backup the backup from which to create the member's data first, or null */
     void start(@Nullable Restoration backup) {
+        if (backup != null) {
+            host.warnOfOpenRestore();
+        }
         startMember(backup, /* mayRepair= */ backup == null);
     }
 

@@ -1,10 +1,13 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.AccessStatus;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.Rejections;
+import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -12,7 +15,9 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +34,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     private final String address;
     private final long incarnation;
     private final @Nullable Path otherData;
+    private final Supplier<AccessStatus> access;
     private final Consumer<Hello> onDialled;
 
     /** Null until the data directory is known to be empty, and again once discovery has ended. */
@@ -47,7 +53,9 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
             String address,
             long incarnation,
             @Nullable Path otherData,
+            Supplier<AccessStatus> access,
             Consumer<Hello> onDialled) {
+        this.access = access;
         this.onDialled = onDialled;
         this.otherData = otherData;
         this.loop = loop;
@@ -116,10 +124,15 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The member belongs to no cluster yet. " + explanation);
         }
         String claimed = describeClaim();
+        return claimed != null ? new Verdict.Refusal(Verdict.Code.CLOSED, claimed) : welcome();
+    }
+
+    private Verdict.Welcome welcome() {
         MemberId id = plan.emptyId(address);
-        return claimed != null
-                ? new Verdict.Refusal(Verdict.Code.CLOSED, claimed)
-                : new Verdict.Welcome(config.highestLevel(), ClusterId.UNKNOWN, id, 0, incarnation, 0);
+        Optional<Boolean> expectsPolicy =
+                PolicyRequirement.enforces(access.get()) ? Optional.of(true) : Optional.empty();
+        return new Verdict.Welcome(
+                config.highestLevel(), ClusterId.UNKNOWN, id, 0, incarnation, 0, 0, Descent.NONE, 0, expectsPolicy);
     }
 
     @Override

@@ -30,6 +30,7 @@ import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.env.PolicyRecord;
+import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.runtime.env.RollbackCheck;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.membership.DuplicateMemberCheck;
@@ -169,6 +170,7 @@ public final class MemberBootstrap {
                     BootstrapPlan.of(config, restores),
                     address,
                     otherData,
+                    environment.access(options)::status,
                     decision);
             Transport.Listening listening = bind(listen, discovery.acceptor());
             cleanup.push(listening::close);
@@ -232,7 +234,10 @@ public final class MemberBootstrap {
         }
         try {
             if (backup != null) {
-                restoreInto(path, advertised, backup, advanceBy, loops);
+                restoreInto(path, advertised, backup, advanceBy, loops, policy);
+                if (environment.groupName() == null) { // a host warns once for all groups
+                    PolicyRequirement.warnOfOpenRestore(access.status(), options, log);
+                }
             }
             DataDirectory directory = open(path, intent, loops.preallocator);
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
@@ -354,9 +359,15 @@ public final class MemberBootstrap {
     }
 
     private void restoreInto(
-            Path path, String advertised, BackupReader.Source backup, long advanceBy, MemberLoops loops)
+            Path path,
+            String advertised,
+            BackupReader.Source backup,
+            long advanceBy,
+            MemberLoops loops,
+            PolicyRecord policy)
             throws IOException {
         try (DataDirectory directory = open(path, Intent.START, loops.preallocator)) {
+            policy.check(options);
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = environment.newCluster();
             try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {

@@ -1,5 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.AccessStatus;
+import dev.pando.JoinException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
@@ -12,6 +14,7 @@ import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.runtime.peer.StatusProbe;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
@@ -31,6 +34,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -76,6 +80,7 @@ public final class PeerDiscovery {
     private final List<String> others;
     private final EmptyPeers emptyPeers;
     private final EmptyPeerAcceptor acceptor;
+    private final Supplier<AccessStatus> access;
     private final CompletableFuture<Discovered> decision;
 
     /** Why each peer does not count as empty. */
@@ -86,6 +91,9 @@ public final class PeerDiscovery {
 
     /** The peers whose latest response was that of an empty witness. */
     private final Set<String> witnesses = new HashSet<>();
+
+    /** The peers whose latest response stated that they enforce an access policy. */
+    private final Set<String> enforcing = new HashSet<>();
 
     /** The cluster that each listed peer last reported. */
     private final Map<String, ClusterId> listedClusters = new HashMap<>();
@@ -120,7 +128,9 @@ public final class PeerDiscovery {
             BootstrapPlan plan,
             String address,
             @Nullable Path otherData,
+            Supplier<AccessStatus> access,
             CompletableFuture<Discovered> decision) {
+        this.access = access;
         this.loop = loop;
         this.environment = environment;
         this.transport = transport;
@@ -139,6 +149,7 @@ public final class PeerDiscovery {
                 address,
                 incarnation,
                 otherData,
+                access,
                 hello -> loop.execute(() -> learn(hello.address(), hello.cluster())));
     }
 
@@ -163,6 +174,7 @@ public final class PeerDiscovery {
                 BootstrapPlan.of(config, false),
                 address,
                 null,
+                () -> AccessStatus.OFF, // the hosts have compared their policies already
                 decision);
         try {
             Transport.Listening unused = channels.listen(address, discovery.acceptor());
@@ -257,6 +269,11 @@ public final class PeerDiscovery {
     private void listedResponded(String peer, long requestedAt, boolean hasPeerListened, StatusProbe.Result result) {
         Verdict.Welcome welcome = result.welcome();
         listedClusters.put(peer, welcome == null ? ClusterId.UNKNOWN : welcome.cluster());
+        if (welcome != null && welcome.expectsPolicy().orElse(false)) {
+            enforcing.add(peer);
+        } else {
+            enforcing.remove(peer);
+        }
         boolean isWitness =
                 welcome != null && welcome.member().equals(plan.ofWitness().emptyId(peer));
         if (isWitness) {
@@ -334,11 +351,23 @@ public final class PeerDiscovery {
         boolean haveAllListened = hasListened && listeningUntilNanos.isEmpty();
         boolean isFirst = address.equalsIgnoreCase(firstFullPeer());
         if (isFirst && haveAllListened && emptyPeers.wereAllEmptyAtOnce() && acceptor.describeClaim() == null) {
-            log.info("No peer has data. This member bootstraps the cluster.");
-            decide(Intent.START, others);
+            bootstrap();
         } else {
             acceptor.setWaitingFor(explanation());
         }
+    }
+
+    /** The other peers check their access policies when they join, which this member never does. */
+    private void bootstrap() {
+        boolean doAllEnforce = !others.isEmpty() && enforcing.containsAll(others);
+        if (doAllEnforce && PolicyRequirement.isOmitted(access.get(), config.options())) {
+            stop();
+            decision.completeExceptionally(new JoinException(
+                    "This server has no access policy, but all its peers enforce one. " + PolicyRequirement.REMEDY));
+            return;
+        }
+        log.info("No peer has data. This member bootstraps the cluster.");
+        decide(Intent.START, others);
     }
 
     /** Returns the peer that may bootstrap, or null if all are witnesses. */
@@ -353,9 +382,13 @@ public final class PeerDiscovery {
     }
 
     private void decide(Intent intent, List<String> via) {
+        stop();
+        decision.complete(new Discovered(intent, via));
+    }
+
+    private void stop() {
         acceptor.setWaitingFor(null);
         probes.values().forEach(StatusProbe::cancel);
-        decision.complete(new Discovered(intent, via));
     }
 
     private String explanation() {

@@ -2,6 +2,7 @@ package dev.pando.runtime.env;
 
 import dev.pando.AccessStatus;
 import dev.pando.RaftOptions;
+import dev.pando.storage.Notices;
 
 /**
  * A server without an access policy gives every client all rights, and clients fail over to it by themselves. A server
@@ -22,5 +23,14 @@ public final class PolicyRequirement {
     /** Returns whether a server has no policy, and its options do not declare that to be intended. */
     public static boolean isOmitted(AccessStatus server, RaftOptions options) {
         return server.mode() == AccessStatus.Mode.OFF && !options.allowsNoPolicy();
+    }
+
+    /** Warns that a restore may have opened protected data. A server without TLS rarely has a policy to forget. */
+    public static void warnOfOpenRestore(AccessStatus server, RaftOptions options, Notices log) {
+        if (options.tls() != null && isOmitted(server, options)) {
+            log.warn("A backup does not carry the access policy, and this server has none, so every client with a"
+                    + " trusted certificate has all rights. If the original cluster had a policy, restart every server"
+                    + " with accessFile() (--access-file) or authorizer().");
+        }
     }
 }

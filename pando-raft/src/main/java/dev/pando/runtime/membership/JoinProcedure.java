@@ -313,7 +313,8 @@ final class JoinProcedure {
 
         /** Precedes the request, so that a rejected member gets no data and changes no membership. */
         private void checkPolicy(Connection opened, Verdict.Welcome welcome) {
-            if (welcome.waivesPolicyCheck() || !PolicySurvey.isNeeded(node, resources)) {
+            boolean mayExpectPolicy = welcome.expectsPolicy().orElse(true);
+            if (!mayExpectPolicy || !PolicySurvey.isNeeded(node, resources)) {
                 enter(opened, welcome);
                 return;
             }

@@ -21,6 +21,7 @@ import dev.pando.transport.Principal;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +86,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                 target.config().electionTimeoutMs(),
                 target.descent(),
                 isMember ? LogEntry.MAX_PAYLOAD_BYTES : target.config().maxEntryBytes(),
-                isApplicant && !PolicyRequirement.enforces(access.status()));
+                isApplicant ? Optional.of(PolicyRequirement.enforces(access.status())) : Optional.empty());
     }
 
     private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {

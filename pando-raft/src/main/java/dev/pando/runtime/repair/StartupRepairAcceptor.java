@@ -16,6 +16,7 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,16 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
         }
         // No member can join through this one, so a check of the policy would be pointless.
         return new Verdict.Welcome(
-                highestLevel, cluster, member, 0, incarnation, 0, 0, Descent.NONE, 0, /* waivesPolicyCheck= */ true);
+                highestLevel,
+                cluster,
+                member,
+                0,
+                incarnation,
+                0,
+                0,
+                Descent.NONE,
+                0,
+                /* expectsPolicy= */ Optional.of(false));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pando.runtime.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.AccessStatus;
 import dev.pando.Raft;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
@@ -18,7 +19,8 @@ final class EmptyPeerAcceptorTest {
     private final BootstrapPlan plan = BootstrapPlan.of(config, false);
 
     private Verdict greet(Hello hello, Path otherData) {
-        EmptyPeerAcceptor acceptor = new EmptyPeerAcceptor(null, config, plan, "a:1", 1, otherData, member -> {});
+        EmptyPeerAcceptor acceptor =
+                new EmptyPeerAcceptor(null, config, plan, "a:1", 1, otherData, () -> AccessStatus.OFF, member -> {});
         acceptor.setWaitingFor("It waits for b:1.");
         return acceptor.greet(hello);
     }

@@ -24,7 +24,7 @@ public record PolicyMarker(Disk disk, Path directory) {
         return host != null && new PolicyMarker(disk, host).exists();
     }
 
-    /** Durably creates the marker. The directory must have an identity, or it would no longer count as empty. */
+    /** Durably creates the marker. */
     public void create() throws IOException {
         if (!exists()) {
             try (Disk.File file = disk.create(directory.resolve(NAME))) {

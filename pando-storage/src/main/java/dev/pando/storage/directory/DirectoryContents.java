@@ -3,6 +3,7 @@ package dev.pando.storage.directory;
 import dev.pando.storage.Disk;
 import dev.pando.storage.JournalBarrier;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.custom.CustomLogOpener;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.internal.LockFiles;
@@ -27,6 +28,7 @@ final class DirectoryContents {
             LockFiles.OWNER,
             NEW_IDENTITY,
             JournalBarrier.FILE_NAME,
+            PolicyMarker.NAME,
             LocalFiles.FOLDER,
             FolderCopy.LOST_AND_FOUND);
 

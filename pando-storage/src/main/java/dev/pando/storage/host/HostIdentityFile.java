@@ -6,6 +6,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.JournalBarrier;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.files.DurableFiles;
@@ -34,6 +35,7 @@ final class HostIdentityFile {
             LockFiles.OWNER,
             HostLayout.IDENTITY + DurableFiles.UNFINISHED,
             JournalBarrier.FILE_NAME,
+            PolicyMarker.NAME,
             "lost+found");
 
     private static final String REMEDY = " Nothing was changed. Put the file back, or start a host with an empty data"

@@ -16,8 +16,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose options omit the access policy must not open a cluster that enforces one. */
 final class OmittedPolicyTest {
@@ -119,5 +122,61 @@ final class OmittedPolicyTest {
         Files.writeString(file, "mode audit");
         cluster.runFor(3_000);
         cluster.restart(members.get(2), UnaryOperator.identity());
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void anEmptyPeerWithoutThePolicyIsRejectedWhicheverBootstraps(int number) {
+        SupervisedPeers peers = new SupervisedPeers(3, /* seed= */ 1);
+        SimulatedMachine open = peers.machines.get(number);
+        peers.cluster.othersThan(open).forEach(machine -> peers.configure(machine, ENFORCING));
+
+        peers.machines.forEach(peers::run);
+        peers.cluster.runFor(15_000);
+
+        assertThat(peers.takeFailures()).isNotEmpty().allSatisfy(failure -> assertThat(failure)
+                .hasStackTraceContaining("--access-file"));
+        open.kill();
+        peers.configure(open, number == 0 ? RaftOptions::allowNoPolicy : ENFORCING);
+        peers.runAllUntilFormed();
+    }
+
+    @Test
+    void noMemberJoinsWithoutAPolicyDuringARollingRestart() {
+        for (SimulatedMachine restarting : grow(ENFORCING)) {
+            restarting.kill();
+            SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {});
+            assertThat(joiner.start(Intent.JOIN, List.of(restarting.address()))).isNull();
+            assertThat(restarting.start(Intent.RESUME, List.of())).isNull();
+
+            cluster.runUntil(joiner::hasFailedToJoin, 30_000, "the rejection");
+
+            assertThat(member(joiner).status().lastIndex()).isZero();
+            joiner.kill();
+        }
+    }
+
+    @Test
+    void anInterruptedJoinDoesNotResumeWithoutThePolicy() {
+        SimulatedMachine via = grow(ENFORCING).get(0);
+        SimulatedMachine joiner = cluster.machine();
+        joiner.tune(ENFORCING);
+        assertThat(joiner.start(Intent.JOIN, List.of(via.address()))).isNull();
+
+        assertCannotResume(joiner);
+        assertThat(joiner.start(Intent.JOIN, List.of(via.address()))).hasMessageContaining("its last run");
+    }
+
+    @Test
+    void aFullDiskStillRecordsThePolicy(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("access.policy"), "mode audit");
+        SimulatedMachine full = grow(options -> options.accessFile(file)).get(1);
+        full.disk().setCapacity(full.disk().used());
+
+        Files.writeString(file, "mode enforce");
+        cluster.runFor(3_000);
+
+        assertCannotResume(full);
     }
 }

@@ -84,6 +84,13 @@ final class SupervisedPeers implements SimulatedMachine.Owner {
         return machine.disk().files().get(Path.of("/" + machine, "identity"));
     }
 
+    /** Returns the failures so far, which then no longer fail the test. */
+    List<Throwable> takeFailures() {
+        List<Throwable> taken = List.copyOf(failures);
+        failures.clear();
+        return taken;
+    }
+
     void check() {
         Set<String> stored = new TreeSet<>();
         for (SimulatedMachine machine : cluster.machines()) {

@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Encodes and decodes the handshake: Pando's magic bytes and the first frame in each direction. The layout is the same
@@ -30,7 +31,8 @@ public final class Handshake {
     /** Likewise follows the reason of a rejection that has the code of {@code CERTIFICATE}. */
     private static final int DENIED = 2;
 
-    private static final int WAIVES_POLICY_CHECK = 1;
+    private static final int EXPECTS_NO_POLICY = 1;
+    private static final int EXPECTS_POLICY = 2;
 
     private static final byte[] MAGIC = "PANDO\r\n\0".getBytes(StandardCharsets.US_ASCII);
 
@@ -90,7 +92,8 @@ public final class Handshake {
 
     /** Omits the trailing fields that have their default values. */
     private static void writeOptionalFields(Verdict.Welcome welcome, Output out) throws IOException {
-        boolean hasAppendLimit = welcome.maxAppendBytes() != welcome.maxEntryBytes() || welcome.waivesPolicyCheck();
+        boolean hasAppendLimit = welcome.maxAppendBytes() != welcome.maxEntryBytes()
+                || welcome.expectsPolicy().isPresent();
         if (hasAppendLimit
                 || welcome.electionTimeoutMs() != 0
                 || !welcome.descent().isEmpty()) {
@@ -102,8 +105,8 @@ public final class Handshake {
         } else {
             DescentField.write(welcome.descent(), out);
         }
-        if (welcome.waivesPolicyCheck()) {
-            out.u8(WAIVES_POLICY_CHECK);
+        if (welcome.expectsPolicy().isPresent()) {
+            out.u8(welcome.expectsPolicy().orElseThrow() ? EXPECTS_POLICY : EXPECTS_NO_POLICY);
         }
     }
 
@@ -189,7 +192,7 @@ public final class Handshake {
                 in.remaining() < Integer.BYTES ? 0 : in.u31(),
                 DescentField.read(in),
                 maxAppendBytes(in, maxEntryBytes),
-                waivesPolicyCheck(in));
+                expectsPolicy(in));
         if (welcome.level() < hello.minLevel() || welcome.level() > hello.maxLevel()) {
             throw new WireFormatException("The peer chose protocol level " + welcome.level() + "; "
                     + levels(hello.minLevel(), hello.maxLevel()) + " had been offered.");
@@ -202,9 +205,13 @@ public final class Handshake {
         return stated == 0 ? maxEntryBytes : Math.min(stated, maxEntryBytes);
     }
 
-    private static boolean waivesPolicyCheck(Input in) throws WireFormatException {
+    private static Optional<Boolean> expectsPolicy(Input in) throws WireFormatException {
         int stated = in.remaining() == 0 ? 0 : in.u8();
-        return stated == WAIVES_POLICY_CHECK;
+        return switch (stated) {
+            case EXPECTS_NO_POLICY -> Optional.of(false);
+            case EXPECTS_POLICY -> Optional.of(true);
+            default -> Optional.empty();
+        };
     }
 
     private static int maxEntryBytes(Input in) throws WireFormatException {

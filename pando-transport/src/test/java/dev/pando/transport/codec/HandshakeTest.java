@@ -12,9 +12,12 @@ import dev.pando.transport.Verdict;
 import dev.pando.transport.testing.RecordingAcceptor;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the encoding of handshake messages and the negotiation of the protocol level. */
 final class HandshakeTest {
@@ -50,7 +53,8 @@ final class HandshakeTest {
 
     @Test
     void aWelcomeStatesALowerAppendLimitAfterTheFieldsThatOlderVersionsRead() throws WireFormatException {
-        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 4, false);
+        Verdict.Welcome welcome =
+                new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 4, Optional.empty());
         byte[] content = content(Handshake.encode(welcome));
 
         assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(welcome);
@@ -58,9 +62,11 @@ final class HandshakeTest {
                 .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300));
     }
 
-    @Test
-    void aWelcomeWaivesThePolicyCheckOnlyIfItsLastFieldSaysSo() throws WireFormatException {
-        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 5, true);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWelcomeStatesInItsLastFieldWhetherItExpectsAPolicy(boolean expectsPolicy) throws WireFormatException {
+        Verdict.Welcome welcome =
+                new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 5, Optional.of(expectsPolicy));
         byte[] content = content(Handshake.encode(welcome));
 
         assertThat(Handshake.decodeVerdict(OFFER, content))
