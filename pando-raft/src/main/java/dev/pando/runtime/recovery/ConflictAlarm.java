@@ -79,6 +79,8 @@ public final class ConflictAlarm {
                             rival,
                             address);
             merge(List.of(known.toggled()), () -> {});
+        } else if (node.core().leader() == null) {
+            pushReport.run(); // without a leader, the members do not poll one another
         }
     }
 

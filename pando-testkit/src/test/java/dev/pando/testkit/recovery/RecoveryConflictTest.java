@@ -220,4 +220,19 @@ final class RecoveryConflictTest extends RecoveryScenario {
 
         assertDisplaced("replaced by " + newSite.get(0).generation, a);
     }
+
+    @Test
+    void memberLearnsOfTheConflictInAnOldClusterWithoutALeader() {
+        Node d = addMember();
+        Node e = addMember();
+        Node copy = copyOf(a);
+        List.of(a, b).forEach(node -> node.peers = List.of(a, b));
+        d.stop();
+        e.stop();
+        stopAllAndRecover(copy);
+
+        startInOrder("a b");
+
+        assertConflictShowsOn(List.of(a, b, copy));
+    }
 }
