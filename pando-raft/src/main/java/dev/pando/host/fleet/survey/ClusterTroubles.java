@@ -56,6 +56,7 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
                 .forEach(host -> remedies.add(resumeRemedy(host)));
         if (mayNeedRecovery()) {
             remedies.addAll(recoveryRemedies());
+            remedies.addAll(removalsBeforeRestore());
             remedies.addAll(replacements);
         }
         String impaired = group.replicas().stream()
@@ -94,11 +95,7 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
                 .sorted(FRESHNESS.reversed())
                 .toList();
         if (survivors.isEmpty()) {
-            // Removing the hosts makes the group count as lost, and a lost group can be restored from a backup.
-            return lost.stream()
-                    .filter(host -> !survey.isGivenUp(host))
-                    .map(Remedies::removing)
-                    .toList();
+            return List.of();
         }
         List<String> remainingVoters = group.hosts(replica -> replica.isVoter() && !lost.contains(replica.host()));
         String best = survivors.get(0).host();
@@ -111,6 +108,19 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         return survivors.stream()
                 .map(survivor -> new Remedy(
                         Action.RECOVER_GROUP, condition, group.name(), group.id(), survivor.host(), lost, ""))
+                .toList();
+    }
+
+    /** If no replica has survived, or only failed ones, a backup can be restored once the lost hosts are removed. */
+    private List<Remedy> removalsBeforeRestore() {
+        boolean hasUsableSurvivor = group.replicas().stream()
+                .anyMatch(replica -> replica.report() != null && replica.state() != ReplicaState.State.FAILED);
+        if (hasUsableSurvivor) {
+            return List.of();
+        }
+        return group.unreachableHosts().stream()
+                .filter(host -> !survey.isGivenUp(host))
+                .map(Remedies::removing)
                 .toList();
     }
 

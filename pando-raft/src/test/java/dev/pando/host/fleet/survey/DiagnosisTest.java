@@ -169,6 +169,15 @@ final class DiagnosisTest {
     }
 
     @Test
+    void lostHostsAreRemovedIfOnlyFailedReplicasSurvive() {
+        fleet.recordOwner(OLD, "ab");
+        fleet.fail(OLD, "a");
+        fleet.down = "b";
+
+        assertThat(troubles()).contains("group-down: start-host b, resume a, recover-host a, remove-host b");
+    }
+
+    @Test
     void aFencedReplicaIsNotResumed() {
         fleet.recordOwner(OLD, "a");
         fleet.fence(OLD, "a");
