@@ -166,7 +166,7 @@ final class FleetMembershipTest {
     }
 
     @Test
-    void listingOffersNoMergeOfTwoHostsThatRunOnCopiesOfOneDisk() {
+    void fleetsWithHostsThatRunOnCopiesOfOneDiskAreNotMerged() {
         fleet.site.hosts().forEach(OperatedHost::stop);
         OperatedHost one = fleet.copyOf(fleet.host(0));
         OperatedHost other = fleet.copyOf(fleet.host(0));
@@ -182,6 +182,14 @@ final class FleetMembershipTest {
                 .flatMap(Trouble::remedies)
                 .map(Trouble.Remedy::action)
                 .containsExactly(Trouble.Action.STOP_HOST);
+
+        OperatedHost added = fleet.site.addHost();
+        added.setJoin(other);
+        added.start();
+        fleet.passSeconds(8);
+        assertThat(fleet.site.await(fleet.via(one).merge(added.address()))).isFalse();
+        fleet.passSeconds(8);
+        assertThat(isInFleetOf(added, one)).isFalse();
     }
 
     private void delay(OperatedHost from, OperatedHost to, long nanos) {
