@@ -59,6 +59,9 @@ final class ClusterFacts {
     /** Whether {@link dev.pando.Host#member} has returned one of its members. */
     boolean hasRun;
 
+    /** Whether the operator has wiped the disk of its only voter. A removed member may still have had its files then. */
+    boolean hasLostOnlyVoter;
+
     ClusterFacts(String group, ClusterId id) {
         this.group = group;
         this.id = id;

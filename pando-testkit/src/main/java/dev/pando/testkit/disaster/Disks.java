@@ -67,6 +67,13 @@ final class Disks {
     }
 
     void wipe(OperatedHost host) {
+        for (String group : site.groups) {
+            host.member(group)
+                    .filter(member -> member.roster().voters().equals(List.of(member.self())))
+                    .map(member -> oracle.cluster(group, member.cluster()))
+                    .filter(cluster -> !cluster.isRewound())
+                    .ifPresent(cluster -> cluster.hasLostOnlyVoter = true);
+        }
         offline(host, "has its disk wiped", () -> erase(host));
     }
 

@@ -40,7 +40,7 @@ final class LastCopyCheck {
         Map<ClusterFacts, OperatedHost> present = scan();
         holders.forEach((cluster, host) -> {
             boolean isGone = !present.containsKey(cluster) && !cluster.acknowledged.isEmpty();
-            if (isGone && !oracle.confirmations.has(Confirmations.Kind.DELETE, cluster)) {
+            if (isGone && !cluster.hasLostOnlyVoter && !oracle.confirmations.has(Confirmations.Kind.DELETE, cluster)) {
                 site.violated(OperatorCheck.THE_LAST_COPY.violation(
                         host + " has deleted the last replica of " + cluster + ", which no command has named"));
             }

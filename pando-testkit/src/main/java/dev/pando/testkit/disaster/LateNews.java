@@ -103,6 +103,8 @@ final class LateNews {
         return host.member(group)
                 .filter(member -> member.isLeader()
                         && GroupRecord.membersOf(member.roster()).size() == 1)
+                // A pending change of address would hide the rollback, as the manual states.
+                .filter(member -> member.roster().voters().contains(member.self()))
                 .filter(member -> others.size() >= MIN_METADATA_VOTERS - 1)
                 .map(LocalMember::cluster)
                 .map(cluster -> new Target(host, group, cluster, others));

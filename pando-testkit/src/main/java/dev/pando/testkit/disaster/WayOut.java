@@ -79,7 +79,12 @@ final class WayOut {
         site.hosts(OperatedHost::isSupervised).forEach(OperatedHost::start);
         skipHaltedCommands();
         if (!entry.isUp()) {
-            entry = site.hosts(OperatedHost::isUp).stream().findFirst().orElse(entry);
+            List<OperatedHost> running = site.hosts(OperatedHost::isUp);
+            List<OperatedHost> inFleets = site.hosts(host -> host.isUp() && host.directory.fleet != null);
+            if (inFleets.isEmpty() && !running.isEmpty()) {
+                return true; // only empty hosts are left, so there is no fleet to repair
+            }
+            entry = inFleets.stream().findFirst().orElse(entry);
         }
         GroupListing listing = site.await(tools.commands().via(entry).list()).orElse(null);
         if (listing == null) {
@@ -198,7 +203,8 @@ final class WayOut {
             case START_HOST, FREE_SPACE, REPLACE_STATE ->
                 throw new IllegalArgumentException(remedy + " is not possible.");
             case STOP_HOST -> host.stop();
-            case RESTART_HOST, BACKUP -> restart(host, host::stop);
+            case RESTART_HOST -> restart(host, () -> fixCause(host, attemptsOf(remedy)));
+            case BACKUP -> restart(host, host::stop);
 
             case RECOVER_HOST -> {
                 HostRecovery.Request request = new HostRecovery.Request(
@@ -219,7 +225,7 @@ final class WayOut {
                         group, REPLICAS, tools.backups().of(group).orElseThrow()));
             case DELETE -> site.await(commands.delete(group, remedy.cluster()));
             case ADOPT -> site.await(commands.adopt(group, remedy.cluster().orElseThrow()));
-            case MERGE -> site.await(commands.merge(remedy.host()));
+            case MERGE -> merge(commands, site.hostAt(via).orElse(entry), host);
             case GIVE_UP_OLD -> giveUpOld(commands, attemptsOf(remedy));
             case DISMISS_ALARM -> site.await(commands.dismissAlarm());
             case UNFENCE -> site.await(commands.unfence(remedy.host()));
@@ -232,6 +238,28 @@ final class WayOut {
         if (!hasSucceeded && attempt > 1) {
             site.await(commands.rebuildFleetAndGiveUpOld());
         }
+    }
+
+    /** If a restart alone has not helped an empty host, its options name only lost hosts. */
+    private void fixCause(OperatedHost host, int attempt) {
+        host.stop();
+        if (attempt > 1 && host.directory.fleet == null) {
+            host.forgetOtherHosts();
+            host.setJoin(entry);
+        }
+    }
+
+    /** If the merge fails and the fleets run copies of one directory, the error advises stopping one of those. */
+    private void merge(Commands commands, OperatedHost own, OperatedHost other) {
+        boolean hasSucceeded = site.await(commands.merge(other.address()));
+        if (hasSucceeded || own.directory.fleet == other.directory.fleet) {
+            return;
+        }
+        List<Object> ownIds = site.hosts(host -> host.isUp() && host.directory.fleet == own.directory.fleet).stream()
+                .map(host -> host.directory.hostId)
+                .toList();
+        site.hosts(host -> host.directory.fleet == other.directory.fleet && ownIds.contains(host.directory.hostId))
+                .forEach(OperatedHost::stop);
     }
 
     private static void restart(OperatedHost host, Runnable stopAndChange) {
