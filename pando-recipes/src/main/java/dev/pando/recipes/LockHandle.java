@@ -1,5 +1,7 @@
 package dev.pando.recipes;
 
+import dev.pando.AccessDeniedException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +26,9 @@ public final class LockHandle implements AutoCloseable {
     private final LockRelease release;
     private final LeaseRenewer renewer;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+    /** Why the last renewal failed, or null if it did not. */
+    private volatile @Nullable Throwable trouble;
 
     /** @param untilNanos when the lock is lost unless it is renewed, on the timer's clock */
     LockHandle(
@@ -65,6 +70,16 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /**
+     * Returns why the last renewal failed, such as an {@link AccessDeniedException}; empty if it did not fail. A lock
+     * can also be lost without a failure: if it was unlocked, or if no response arrived in time.
+     *
+     * @since 0.5
+     */
+    public Optional<Throwable> renewalFailure() {
+        return Optional.ofNullable(trouble);
+    }
+
+    /**
      * Releases the lock, and waits up to 5 s for the cluster to confirm that. After that, a warning is logged and the
      * release continues while the member or client is open. This method is idempotent. It works on an interrupted
      * thread, and preserves the interrupt status.
@@ -99,9 +114,6 @@ public final class LockHandle implements AutoCloseable {
     }
 
     private final class Renewals implements LeaseRenewer.Holder {
-        /** Why the last renewal failed, or null if it did not. */
-        private volatile @Nullable Throwable trouble;
-
         @Override
         public void onOutcome(@Nullable Throwable failure) {
             trouble = failure;
@@ -120,6 +132,10 @@ public final class LockHandle implements AutoCloseable {
         }
 
         private void logLoss(boolean isInDoubt) {
+            if (trouble instanceof AccessDeniedException denial) {
+                LOG.warn("Lost the lock '{}' with token {}. {}", name, token, denial.getMessage());
+                return;
+            }
             LOG.warn(
                     "Lost the lock '{}' with token {}: {}.",
                     name,

@@ -215,6 +215,7 @@ final class RecipeAccessTest {
             assertEndsWithDenial(wait);
             assertEndsWithDenial(take);
             assertThat(held.lost()).succeedsWithin(RealClock.TIMEOUT);
+            assertThat(held.renewalFailure()).containsInstanceOf(AccessDeniedException.class);
         }
     }
 }

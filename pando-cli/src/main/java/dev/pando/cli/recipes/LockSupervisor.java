@@ -1,5 +1,6 @@
 package dev.pando.cli.recipes;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.ThisProcess;
@@ -199,10 +200,13 @@ final class LockSupervisor implements AutoCloseable {
 
     private CommandException lockLost(HeldLock lock, List<String> command) {
         String consequence = command.isEmpty() ? "" : ", so the command was ended";
+        Optional<Throwable> failure = lock.renewalFailure().get();
+        String explanation = failure.filter(AccessDeniedException.class::isInstance)
+                .map(Throwable::getMessage)
+                .orElse("Unless it was unlocked, check `pando status` or raise --ttl.");
         return new CommandException(
                 ExitCode.LOCK_LOST,
-                "lost '" + name + "' (token " + lock.token() + ")" + consequence
-                        + ". Unless it was unlocked, check `pando status` or raise --ttl.");
+                "lost '" + name + "' (token " + lock.token() + ")" + consequence + ". " + explanation);
     }
 
     /**

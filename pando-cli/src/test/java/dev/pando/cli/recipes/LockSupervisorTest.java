@@ -5,12 +5,14 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.AccessDeniedException;
 import dev.pando.cli.support.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,7 +39,9 @@ final class LockSupervisorTest {
     private static final Duration LONG_LEASE = Duration.ofMinutes(1);
 
     private final AtomicBoolean isHeld = new AtomicBoolean(true);
-    private final HeldLock lock = new HeldLock(/* token= */ 1, isHeld::get, new CompletableFuture<>());
+    private volatile Optional<Throwable> renewalFailure = Optional.empty();
+    private final HeldLock lock =
+            new HeldLock(/* token= */ 1, isHeld::get, new CompletableFuture<>(), () -> renewalFailure);
 
     @TempDir
     private Path directory;
@@ -80,6 +84,16 @@ final class LockSupervisorTest {
 
         assertThat(child.isAlive()).isFalse();
         assertThatThrownBy(exitCode::get).hasCauseInstanceOf(CommandException.class);
+    }
+
+    @Test
+    void lossAfterADeniedRenewalNamesTheDenial() throws Exception {
+        supervise(REPORT_AND_WAIT, LONG_LEASE, new SteppingClock(/* stepMs= */ 0));
+        renewalFailure = Optional.of(new AccessDeniedException("Access denied."));
+
+        loseTheLock();
+
+        assertThatThrownBy(exitCode::get).hasMessageEndingWith("so the command was ended. Access denied.");
     }
 
     @ParameterizedTest
