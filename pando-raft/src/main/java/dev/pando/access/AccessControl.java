@@ -168,8 +168,8 @@ public final class AccessControl {
             }
             case NOT_GRANTED -> {
                 audit.denied(caller, action, needed, /* isEnforced= */ true);
-                yield "Access denied: " + printable(caller.principal().name()) + " " + describeLack(needed)
-                        + ". An administrator can grant it in the access policy.";
+                yield "Access denied: " + printable(caller.principal().name()) + " " + describeLack(needed) + ". "
+                        + remedyFor(needed);
             }
             case WITHDRAWN -> rejectWithdrawn(caller, action);
         };
@@ -188,13 +188,33 @@ public final class AccessControl {
         return "lacks the role '" + needed.role() + "' on " + printable(needed.resource());
     }
 
+    /** A role on everything reaches all teams. A scraper or the client of a raw log still needs one below admin. */
+    private static String remedyFor(Permission needed) {
+        if (!needed.equals(Permission.onEverything(needed.role()))) {
+            return "An administrator can grant it in the access policy.";
+        }
+        return needed.role() == AccessRole.ADMIN
+                ? "Ask an administrator to run this operation."
+                : "Ask an administrator to run this operation, or to grant that role on everything.";
+    }
+
     /** Audits a request by a principal on the deny list, and returns the message for that caller. */
     public String rejectWithdrawn(Caller caller, String action) {
         audit.rejected(caller, action, "The credential is on the deny list.");
         boolean isOwn = certificates.own().equals(Optional.of(caller.principal()));
         return "Access denied: the access policy has withdrawn the credential of "
                 + printable(caller.principal().name()) + "."
+                + describeDeniedSerial(caller.principal())
                 + (isOwn ? " That is also the server's own certificate." : "");
+    }
+
+    /** Uses the file's policy, which applies to connections before it applies to requests. */
+    private String describeDeniedSerial(Principal principal) {
+        if (file == null || !file.policy().deniesOnlySerialOf(principal)) {
+            return "";
+        }
+        return " This certificate's serial number, " + principal.serial()
+                + ", is denied. The holder may have an outdated copy.";
     }
 
     /** Audits a request that proceeds, if its role calls for that. {@link #check} includes this step. */

@@ -138,6 +138,11 @@ public final class Policy implements Authorizer {
                 || denied.contains(serial + OF_HOLDER + principal.name());
     }
 
+    /** Returns whether the principal is denied, but another certificate with its name need not be. */
+    boolean deniesOnlySerialOf(Principal principal) {
+        return denies(principal) && !denied.contains(principal.name());
+    }
+
     public boolean deniesSerials() {
         return denied.stream().anyMatch(entry -> entry.startsWith(SERIAL_PREFIX));
     }
@@ -149,9 +154,13 @@ public final class Policy implements Authorizer {
                 .filter(name -> !name.isEmpty() && !grantsByPrincipal.containsKey(name))
                 .distinct()
                 .sorted()
-                .map(name -> "A deny line names " + name + ", which has no grant. Unless it is a member, check the"
-                        + " spelling.");
+                .map(this::describeUngranted);
         return Stream.concat(ofNames, remarks.warnings().stream()).toList();
+    }
+
+    private String describeUngranted(String name) {
+        return "A deny line names " + name + ", which has no grant. Check the spelling. If it is a member's name, the"
+                + " line cuts off every server with that " + (denied.contains(name) ? "name." : "certificate.");
     }
 
     /** Returns the principal's name in an entry of the deny list; empty if the entry is only a serial number. */

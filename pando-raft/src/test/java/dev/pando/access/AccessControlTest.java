@@ -79,6 +79,34 @@ final class AccessControlTest {
     }
 
     @Test
+    void rejectionNamesTheSerialNumberUnlessTheNameIsDenied() throws Exception {
+        for (String line : List.of("deny serial:a1", "deny serial:a1 of cert:team")) {
+            assertThat(open(line).check(TEAM, "append", PUT)).contains("serial number, a1, is denied", "outdated copy");
+            assertThat(open(line + "\ndeny cert:team").check(TEAM, "append", PUT))
+                    .endsWith("of cert:team.");
+        }
+    }
+
+    @Test
+    void denialOfAdminOnEverythingAdvisesNoGrant() throws Exception {
+        AccessControl control = open("grant cert:team read a");
+
+        assertThat(control.check(TEAM, "set quota", Permission.onEverything(ADMIN)))
+                .endsWith("'admin' on */*. Ask an administrator to run this operation.");
+        assertThat(control.check(TEAM, "metrics", Permission.onEverything(MONITOR)))
+                .contains("or to grant");
+        assertThat(control.check(TEAM, "append", PUT)).contains("can grant it");
+    }
+
+    @Test
+    void warningOfAnUngrantedNameSaysWhichServersAreCutOff() throws Exception {
+        assertThat(open("deny cert:host").policy().denyWarnings())
+                .anyMatch(warning -> warning.endsWith("every server with that name."));
+        assertThat(open("deny serial:b2 of cert:host").policy().denyWarnings())
+                .anyMatch(warning -> warning.endsWith("every server with that certificate."));
+    }
+
+    @Test
     void memberHasAllRightsUntilItIsDenied() throws Exception {
         assertThat(open("mode enforce").check(MEMBER, "append", PUT)).isNull();
         assertThat(open("deny serial:B2").check(MEMBER, "append", PUT)).contains("withdrawn");

@@ -173,7 +173,8 @@ final class JoinProcedure {
         MemberId before = predecessor;
         predecessor = found;
         if (found != null && !found.equals(before)) {
-            node.log().warn("Member {} was at this address and has lost its data. Replacing it.", found.brief());
+            node.log()
+                    .warn("Member {} was at this address and has lost its data. Asking to replace it.", found.brief());
             remaining.addFirst(address); // the leader first needs an election timeout without a response from it
             node.loop().schedule(node.config().electionTimeoutNanos(), this::tryFirst);
         } else {
