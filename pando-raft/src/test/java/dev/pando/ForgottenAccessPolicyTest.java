@@ -7,6 +7,7 @@ import dev.pando.storage.FileDisk;
 import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
@@ -15,9 +16,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts without an access policy on real directories and sockets, after a run or beside a host that enforced one. */
@@ -29,6 +36,9 @@ final class ForgottenAccessPolicyTest {
     private static final RaftOptions OPTIONS = TestOptions.realClock().segmentBytes(64 << 10);
 
     private final TestAuthority authority = new TestAuthority("authority");
+
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
 
     @TempDir
     private Path folder;
@@ -150,6 +160,30 @@ final class ForgottenAccessPolicyTest {
             assertThat(log.lines())
                     .filteredOn(line -> line.contains("--access-file"))
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void theFirstPeerRestoresOnlyWithAPolicyIfTheOtherEnforcesOne() throws Exception {
+        Path backup = backup();
+        List<String> peers =
+                Stream.of(ports.address(), ports.address()).sorted().toList();
+        RaftOptions first = in("first").peers(peers);
+        RaftOptions second = in("second").peers(peers).authorizer(NOTHING);
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            Future<Member> joining = thread.submit(() -> second.runOrRestore(peers.get(1), backup, 0));
+
+            assertThatThrownBy(() -> first.runOrRestore(peers.get(0), backup, 0).close())
+                    .hasMessageContainingAll("all its peers enforce one", "--access-file");
+
+            try (Member restored = first.authorizer(NOTHING).runOrRestore(peers.get(0), backup, 0);
+                    Member joined = joining.get(RealClock.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                assertThat(joined.status().cluster())
+                        .isEqualTo(restored.status().cluster());
+            }
+        } finally {
+            thread.shutdownNow();
         }
     }
 
