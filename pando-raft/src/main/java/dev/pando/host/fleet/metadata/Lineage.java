@@ -30,6 +30,11 @@ public record Lineage(
         return new Lineage(id, isDeclared, ClusterId.UNKNOWN, List.of(), predecessors);
     }
 
+    /** Returns whether this fleet's decisions bind another fleet's hosts, because it is or has succeeded that fleet. */
+    public boolean decidesFor(ClusterId fleet) {
+        return id.equals(fleet) || predecessors.contains(fleet) || merged.contains(fleet);
+    }
+
     public boolean isDissolved() {
         return !successor.equals(ClusterId.UNKNOWN);
     }
