@@ -30,10 +30,10 @@ final class Contacts {
         // A fault may have lasted until just before this sample, and a connection attempt in that time hangs.
         disturbedAtLastSample.forEach(link -> disturbedNanos.put(link, site.now()));
         disturbedAtLastSample.clear();
-        List<OperatedHost> running = site.hosts(OperatedHost::isUp);
-        for (OperatedHost from : running) {
-            for (OperatedHost to : running) {
-                if (from.machine.isStalled() || site.world.network().isCut(from.machine.host(), to.machine.host())) {
+        List<OperatedHost> hosts = site.hosts(); // a stopped host may start before the next sample
+        for (OperatedHost from : hosts) {
+            for (OperatedHost to : hosts) {
+                if ((from.isUp() && from.machine.isStalled()) || site.world.network().isCut(from.machine.host(), to.machine.host())) {
                     disturbedAtLastSample.add(new Link(from, to));
                     disturbedAtLastSample.add(new Link(to, from));
                 }
