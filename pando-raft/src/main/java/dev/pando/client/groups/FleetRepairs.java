@@ -252,14 +252,16 @@ public final class FleetRepairs {
      * Fails if each fleet has a host that runs on a copy of the same directory. One of the two would be fenced during the
      * merge, which cannot be undone, and its fleet might need it to finish that merge.
      */
-    private CompletableFuture<Boolean> requireNoTwins(String ownRoute, HostInfo own, String otherRoute, HostInfo other) {
+    private CompletableFuture<Boolean> requireNoTwins(
+            String ownRoute, HostInfo own, String otherRoute, HostInfo other) {
         if (own.succeeds(other.fleet())) {
             return completedFuture(true); // the merge only gives up the old fleet
         }
         return runningHosts(ownRoute, own).thenCombine(runningHosts(otherRoute, other), (ours, theirs) -> {
             for (HostInfo host : ours) {
                 for (HostInfo candidate : theirs) {
-                    if (Objects.equals(host.id(), candidate.id()) && !host.address().equals(candidate.address())) {
+                    if (Objects.equals(host.id(), candidate.id())
+                            && !host.address().equals(candidate.address())) {
                         throw new NotDoneException("Hosts " + host.address() + " and " + candidate.address()
                                 + " run on copies of the same data directory. Nothing has changed. Stop one of them"
                                 + " permanently, and repeat the merge.");
@@ -272,9 +274,11 @@ public final class FleetRepairs {
 
     /** Returns the hosts of a host's fleet that respond and are not fenced as copies. */
     private CompletableFuture<List<HostInfo>> runningHosts(String route, HostInfo known) {
-        return Census.take(client.hosts, List.of(route), known::sharesFleetWith).thenApply(census -> census.found().stream()
-                .filter(host -> host.fleet().equals(known.fleet()) && !host.details().isCopy())
-                .toList());
+        return Census.take(client.hosts, List.of(route), known::sharesFleetWith)
+                .thenApply(census -> census.found().stream()
+                        .filter(host -> host.fleet().equals(known.fleet())
+                                && !host.details().isCopy())
+                        .toList());
     }
 
     private CompletableFuture<Boolean> awaitEntry(String address, ClusterId fleet, String hint) {

@@ -279,7 +279,9 @@ final class Screening {
             // A second rebuild of the fleet can reveal a rival, but it cannot overrule this fleet's decisions.
             // It seems unrelated once this host has entered a fleet that was rebuilt without any metadata.
             boolean isLoaded = own.index() > 0 && own.lineage().id().equals(ownFleet());
-            boolean isSibling = isLoaded ? !other.lineage().decidesFor(ownFleet()) : other.lineage().isSiblingOf(own.lineage());
+            boolean isSibling = isLoaded
+                    ? !other.lineage().decidesFor(ownFleet())
+                    : other.lineage().isSiblingOf(own.lineage());
             Optional<Standing> objection = Objections.ofOtherHost(other, ownFleet(), name, cluster)
                     .filter(found -> !isSibling || Objections.hasUnknownRival(found, own, name));
             if (objection.isPresent() && !covers(own, other)) {

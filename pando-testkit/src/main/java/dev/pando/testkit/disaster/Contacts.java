@@ -33,7 +33,8 @@ final class Contacts {
         List<OperatedHost> hosts = site.hosts(); // a stopped host may start before the next sample
         for (OperatedHost from : hosts) {
             for (OperatedHost to : hosts) {
-                if ((from.isUp() && from.machine.isStalled()) || site.world.network().isCut(from.machine.host(), to.machine.host())) {
+                if ((from.isUp() && from.machine.isStalled())
+                        || site.world.network().isCut(from.machine.host(), to.machine.host())) {
                     disturbedAtLastSample.add(new Link(from, to));
                     disturbedAtLastSample.add(new Link(to, from));
                 }

@@ -22,15 +22,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A host whose options omit the access policy must not open a fleet or a group that enforces one. */
 @Tag("slow")
 final class HostWithoutPolicyTest {
-    private static final UnaryOperator<RaftOptions> ENFORCING =
-            options -> options.authorizer((principal, role, group, machine) -> true);
 
     private final FleetScenario fleet = new FleetScenario(3, /* seed= */ 1);
     private final List<SimulatedHost> first = List.copyOf(fleet.hosts());
 
     private void form() {
         for (SimulatedHost host : first) {
-            host.tune(ENFORCING);
+            host.tune(HostWithoutPolicyTest::withPolicy);
             host.setPeers(HostScenario.addresses(first));
             fleet.restart(host);
         }
@@ -153,7 +151,7 @@ final class HostWithoutPolicyTest {
         assertThat(fleetOf(open)).isNotEqualTo(fleetOf(first.get(0)));
         fleet.append(open, "own", "entry");
         open.kill();
-        open.tune(ENFORCING);
+        open.tune(HostWithoutPolicyTest::withPolicy);
         fleet.restart(open);
         fleet.awaitEnrolled(fleet.hosts());
         assertThat(fleet.state().groups()).containsOnlyKeys("orders", "own");
@@ -184,7 +182,7 @@ final class HostWithoutPolicyTest {
     @ValueSource(ints = {0, 1, 2})
     void aClientFormsNoFleetAroundTheOnlyHostWithoutAPolicy(int number) {
         SimulatedHost open = first.get(number);
-        first.forEach(host -> host.tune(ENFORCING));
+        first.forEach(host -> host.tune(HostWithoutPolicyTest::withPolicy));
         open.tune(UnaryOperator.identity());
         first.forEach(fleet::restart);
 
@@ -192,5 +190,9 @@ final class HostWithoutPolicyTest {
 
         fleet.eventually(() -> !open.isUp(), "the host to stop");
         assertThat(open.failure()).hasMessageContaining("--access-file");
+    }
+
+    private static RaftOptions withPolicy(RaftOptions options) {
+        return options.authorizer((principal, role, group, machine) -> true);
     }
 }

@@ -24,8 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose options omit the access policy must not open a cluster that enforces one. */
 final class OmittedPolicyTest {
-    private static final UnaryOperator<RaftOptions> ENFORCING =
-            options -> options.authorizer((principal, role, group, machine) -> false);
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
 
@@ -66,7 +64,7 @@ final class OmittedPolicyTest {
 
     @Test
     void noKindOfMemberJoinsWithoutAPolicy() {
-        SimulatedMachine follower = grow(ENFORCING).get(1);
+        SimulatedMachine follower = grow(OmittedPolicyTest::withPolicy).get(1);
 
         assertRejected(UnaryOperator.identity(), follower);
         assertRejected(RaftOptions::readReplica, follower);
@@ -75,13 +73,13 @@ final class OmittedPolicyTest {
 
     @Test
     void rejectedReplacementRemovesNothingAndSucceedsWithThePolicy() {
-        List<SimulatedMachine> members = grow(ENFORCING);
+        List<SimulatedMachine> members = grow(OmittedPolicyTest::withPolicy);
         MemberId lost = member(members.get(2)).self().id();
         members.get(2).crash();
 
         SimulatedMachine joiner = assertRejected(options -> options.replaces(lost), members.get(0));
 
-        joiner.tune(ENFORCING);
+        joiner.tune(OmittedPolicyTest::withPolicy);
         cluster.up(joiner, Intent.JOIN, members.get(0));
         assertThat(member(joiner).roster().voters()).hasSize(3).noneMatch(voter -> voter.id()
                 .equals(lost));
@@ -89,7 +87,7 @@ final class OmittedPolicyTest {
 
     @Test
     void aClusterThatOneMemberHasOpenedAdmitsOthers() {
-        List<SimulatedMachine> members = grow(ENFORCING);
+        List<SimulatedMachine> members = grow(OmittedPolicyTest::withPolicy);
         SimulatedMachine declared = cluster.machine();
         declared.tune(RaftOptions::allowNoPolicy);
         cluster.up(declared, Intent.JOIN, members.get(0));
@@ -99,7 +97,7 @@ final class OmittedPolicyTest {
 
     @Test
     void resumingWithoutThePolicyNeedsTheOptionOnce() {
-        SimulatedMachine follower = grow(ENFORCING).get(1);
+        SimulatedMachine follower = grow(OmittedPolicyTest::withPolicy).get(1);
 
         assertCannotResume(follower);
         assertCannotResume(follower);
@@ -130,7 +128,7 @@ final class OmittedPolicyTest {
     void anEmptyPeerWithoutThePolicyIsRejectedWhicheverBootstraps(int number) {
         SupervisedPeers peers = new SupervisedPeers(3, /* seed= */ 1);
         SimulatedMachine open = peers.machines.get(number);
-        peers.cluster.othersThan(open).forEach(machine -> peers.configure(machine, ENFORCING));
+        peers.cluster.othersThan(open).forEach(machine -> peers.configure(machine, OmittedPolicyTest::withPolicy));
 
         peers.machines.forEach(peers::run);
         peers.cluster.runFor(15_000);
@@ -138,13 +136,13 @@ final class OmittedPolicyTest {
         assertThat(peers.takeFailures()).isNotEmpty().allSatisfy(failure -> assertThat(failure)
                 .hasStackTraceContaining("--access-file"));
         open.kill();
-        peers.configure(open, number == 0 ? RaftOptions::allowNoPolicy : ENFORCING);
+        peers.configure(open, number == 0 ? RaftOptions::allowNoPolicy : OmittedPolicyTest::withPolicy);
         peers.runAllUntilFormed();
     }
 
     @Test
     void noMemberJoinsWithoutAPolicyDuringARollingRestart() {
-        for (SimulatedMachine restarting : grow(ENFORCING)) {
+        for (SimulatedMachine restarting : grow(OmittedPolicyTest::withPolicy)) {
             restarting.kill();
             SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {});
             assertThat(joiner.start(Intent.JOIN, List.of(restarting.address()))).isNull();
@@ -159,9 +157,9 @@ final class OmittedPolicyTest {
 
     @Test
     void anInterruptedJoinDoesNotResumeWithoutThePolicy() {
-        SimulatedMachine via = grow(ENFORCING).get(0);
+        SimulatedMachine via = grow(OmittedPolicyTest::withPolicy).get(0);
         SimulatedMachine joiner = cluster.machine();
-        joiner.tune(ENFORCING);
+        joiner.tune(OmittedPolicyTest::withPolicy);
         assertThat(joiner.start(Intent.JOIN, List.of(via.address()))).isNull();
 
         assertCannotResume(joiner);
@@ -178,5 +176,9 @@ final class OmittedPolicyTest {
         cluster.runFor(3_000);
 
         assertCannotResume(full);
+    }
+
+    private static RaftOptions withPolicy(RaftOptions options) {
+        return options.authorizer((principal, role, group, machine) -> false);
     }
 }

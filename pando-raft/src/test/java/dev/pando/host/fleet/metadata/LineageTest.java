@@ -13,7 +13,8 @@ final class LineageTest {
         ClusterId merged = new ClusterId(2, 2);
         ClusterId rebuilt = new ClusterId(3, 3);
         ClusterId unrelated = new ClusterId(4, 4);
-        Lineage lineage = new Lineage(own, /* isDeclared= */ false, ClusterId.UNKNOWN, List.of(merged), List.of(rebuilt));
+        Lineage lineage =
+                new Lineage(own, /* isDeclared= */ false, ClusterId.UNKNOWN, List.of(merged), List.of(rebuilt));
 
         assertThat(List.of(own, merged, rebuilt, unrelated))
                 .filteredOn(lineage::decidesFor)
