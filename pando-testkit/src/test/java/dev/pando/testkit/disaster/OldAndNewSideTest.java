@@ -302,8 +302,10 @@ final class OldAndNewSideTest {
         fleet.site.cutOff(List.of(first));
         start(b, c);
         fleet.site.reconnect(List.of(first));
+        stop(second); // or the merge would be rejected
+        fleet.passSeconds(5);
         fleet.assertSucceeds(fleet.via(first).merge(b.address()));
-        fleet.passSeconds(8);
+        start(second);
 
         fleet.followRemedies(b);
 
