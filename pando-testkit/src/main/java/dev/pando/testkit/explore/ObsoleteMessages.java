@@ -105,6 +105,11 @@ final class ObsoleteMessages {
     private void changesNothing(RaftCore core, Message message) {
         RaftCore before = core.copy();
         core.step(new Event.Received(message));
+        if (core.hasSecondHistory()) {
+            // The message and the state come from different executions, which have committed different entries. In one
+            // execution, that would already have violated state machine safety.
+            return;
+        }
         boolean isSilent = true;
         if (core.hasReady()) {
             Ready ready = core.ready();
