@@ -8,7 +8,7 @@ example_projects=(examples/embedded-map examples/leader-scheduler examples/sprin
 spring_boot_projects=(dev/spring-boot-3 dev/spring-boot-4)
 
 # A sample has one of this many parts of the slow tests, and of the mutants.
-slow_parts=16
+slow_parts=24
 mutant_parts=64
 
 is_number() {
