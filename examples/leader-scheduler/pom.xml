@@ -31,7 +31,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-recipes</artifactId>
+      <artifactId>pando</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -316,6 +316,45 @@ public interface Member extends AutoCloseable {
     }
 
     /**
+     * Waits until this member is {@linkplain #readiness ready}.
+     *
+     * @throws NotDoneException if the member is not ready in time. The message gives the reason, and the member keeps
+     *     running
+     * @throws ClosedException if the member is closing, leaving or has stopped
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
+     * @since 0.5
+     */
+    default void awaitReady(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement awaitReady().");
+    }
+
+    /**
+     * Adds or replaces an {@linkplain RaftOptions#attribute attribute} of this member, until the member stops. Use it for
+     * a value that is not known before the start. This call sends no request.
+     *
+     * @throws IllegalArgumentException if the attribute exceeds a limit; nothing has changed
+     * @since 0.5
+     */
+    default void setAttribute(String name, String value) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement setAttribute().");
+    }
+
+    /**
+     * Requests the leader's {@linkplain RaftOptions#attribute attributes}, and waits for a leader if there is none.
+     * Nothing is cached, so each call costs a round trip. Like {@link #isLeader}, the response may come from a leader
+     * that has just been replaced.
+     *
+     * @return an immutable map, which is empty if the leader has set no attribute yet or runs a release before 0.5
+     * @throws NoLeaderException if no leader responds within {@link RaftOptions#appendTimeout}
+     * @throws ClosedException if this member has stopped
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
+     * @since 0.5
+     */
+    default Map<String, String> leaderAttributes() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement leaderAttributes().");
+    }
+
+    /**
      * Requests the cluster's status from the leader, the only member that knows every member's progress. Falls back to
      * {@link #status()} if no leader responds within an election timeout.
      */
@@ -346,6 +385,31 @@ public interface Member extends AutoCloseable {
      */
     default Subscription onLeadership(Consumer<Optional<Leadership>> consumer) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement onLeadership().");
+    }
+
+    /**
+     * Runs a task on a thread of its own whenever this member leads and its state machines have applied all entries of
+     * earlier terms, as {@link #onLeadership} defines. This call does not wait.
+     *
+     * <ul>
+     *   <li>When the leadership ends, or the member closes or leaves, the task is interrupted. What it throws then is not
+     *       a failure, so let the exceptions of blocking calls pass.
+     *   <li>A task that throws otherwise is logged and restarted. The back-off doubles from 100 ms to 30 s.
+     *   <li>A task that returns is done until the next leadership.
+     *   <li>The task never starts before its previous run on this member has ended. If it still runs 10 s after its
+     *       interrupt, the member reports a {@link MemberEvent.Kind#FAILURE}, and repeats the interrupt every 10 s.
+     * </ul>
+     *
+     * <p>A former leader's task may still run when the new leader's starts. To exclude its effects, pass the term to the
+     * system that the task acts on, and make that system reject lower terms than it has seen.
+     *
+     * @param name names the task's thread and its messages
+     * @return a handle that stops the task permanently. Closing it, or this member, waits up to 10 s for the task to end.
+     *     The task may close either itself, and then continues with its interrupt status set
+     * @since 0.5
+     */
+    default Subscription whileLeader(String name, LeaderTask task) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement whileLeader().");
     }
 
     /** Calls the consumer with the current roster, and then on each change. See {@link #onTerm}. */
@@ -496,6 +560,17 @@ public interface Member extends AutoCloseable {
      * {@code orTimeout} and {@code completeOnTimeout} return a copy.
      */
     CompletableFuture<Void> closed();
+
+    /**
+     * The work that {@link #whileLeader} runs.
+     *
+     * @since 0.5
+     */
+    @FunctionalInterface
+    interface LeaderTask {
+        /** @param term the term that this member leads. It is a fencing token: each later leader has a higher one */
+        void run(long term) throws Exception;
+    }
 
     /** A callback registration. Closing it stops the callbacks. */
     interface Subscription extends AutoCloseable {

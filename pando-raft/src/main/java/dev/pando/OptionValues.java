@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ final class OptionValues implements Cloneable {
 
     @Nullable MemberId replaces;
 
+    Map<String, String> attributes = Map.of();
     int priority;
     int maxProtocolLevel;
     int maxConnections; // 0 for the default

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -282,6 +283,17 @@ public interface PandoClient extends AutoCloseable {
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     Status status();
+
+    /**
+     * Like {@link Member#leaderAttributes}. Under an access policy, the call needs the same role as {@link #status}.
+     *
+     * @throws NoLeaderException if no leader responds within 30 s
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
+     * @since 0.5
+     */
+    default Map<String, String> leaderAttributes() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement leaderAttributes().");
+    }
 
     /**
      * Asks the member that this client last used, or else first connected to, to leave its cluster, and waits until it

@@ -15,6 +15,7 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.runtime.statemachine.DatabaseImport;
+import dev.pando.status.Attributes;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
@@ -542,6 +543,18 @@ public final class RaftOptions {
     }
 
     /**
+     * Publishes a fact about this member, such as its URL, for {@link Member#leaderAttributes}. A member has at most 16
+     * attributes. A name has 1 to 64 ASCII letters, digits or characters from {@code ._-/}, and a value at most 512 bytes
+     * of UTF-8. Every client that may read the status can read them, so publish no secrets.
+     *
+     * @since 0.5
+     */
+    public RaftOptions attribute(String name, String value) {
+        Map<String, String> all = Attributes.with(current.attributes, name, value);
+        return with(b -> b.attributes = all);
+    }
+
+    /**
      * Sets this member's leadership priority: 0 to 100, default 0. After leading for five election timeouts, a leader
      * transfers leadership to a responsive voter that has a higher priority and all committed entries. Elections ignore
      * priorities, so any voter can lead while the preferred one is down.
@@ -807,6 +820,15 @@ public final class RaftOptions {
      */
     public boolean isWitness() {
         return current.witness;
+    }
+
+    /**
+     * Returns the values of {@link #attribute}, by name.
+     *
+     * @since 0.5
+     */
+    public Map<String, String> attributes() {
+        return current.attributes;
     }
 
     /** Returns the leadership priority, 0 to 100. */

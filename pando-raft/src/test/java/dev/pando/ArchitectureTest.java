@@ -261,6 +261,10 @@ final class ArchitectureTest {
                 .doNotHaveSimpleName("LocalLog") // callers' threads wait here
                 .and()
                 .doNotHaveSimpleName("PendingBytesLimiter") // callers' threads wait here
+                .and()
+                .doNotHaveSimpleName("ReadinessWait") // callers' threads wait here
+                .and()
+                .doNotHaveSimpleName("TaskRun") // has a thread of its own
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

@@ -213,6 +213,7 @@ final class NullArgumentsTest {
     private Object sample(Parameter parameter) {
         Class<?> type = parameter.getType();
         Map<Class<?>, Object> samples = Map.ofEntries(
+                Map.entry(Member.LeaderTask.class, (Member.LeaderTask) term -> {}),
                 entry(long.class, 1L),
                 entry(Object.class, ":0"),
                 entry(

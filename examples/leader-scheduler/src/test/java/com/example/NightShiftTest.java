@@ -3,6 +3,7 @@ package com.example;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pando.Member;
+import dev.pando.Raft;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,14 +24,13 @@ class NightShiftTest {
     void oneProcessWorksAndAnotherTakesOver() throws Exception {
         CompletableFuture<Long> ann = new CompletableFuture<>();
         CompletableFuture<Long> bob = new CompletableFuture<>();
-        try (Member first = NightShift.options(dir.resolve("1")).start(":0");
-                Member second = NightShift.options(dir.resolve("2"))
-                        .join(":0", List.of(first.self().address()))) {
-            NightShift annsShift = new NightShift(first, "sweeping", INTERVAL, ann::complete);
+        try (Member first = Raft.options().dataDir(dir.resolve("1")).start(":0")) {
+            NightShift.schedule(first, "sweeping", INTERVAL, ann::complete);
             long annsToken = ann.get(1, TimeUnit.MINUTES);
 
-            try (NightShift bobsShift = new NightShift(second, "sweeping", INTERVAL, bob::complete)) {
-                annsShift.close();
+            try (Member second = Raft.options().dataDir(dir.resolve("2")).join(":0", List.of(first.self().address()))) {
+                NightShift.schedule(second, "sweeping", INTERVAL, bob::complete);
+                first.leave();
                 assertTrue(bob.get(1, TimeUnit.MINUTES) > annsToken);
             }
         }

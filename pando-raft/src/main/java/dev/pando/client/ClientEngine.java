@@ -172,6 +172,10 @@ final class ClientEngine implements FailoverConnection.Owner {
         return call(result -> requests.status(timeoutNanos, result::complete, result::completeExceptionally));
     }
 
+    CompletableFuture<Packet.StatusReply> leaderStatus(long timeoutNanos) {
+        return call(result -> requests.leaderStatus(timeoutNanos, result));
+    }
+
     CompletableFuture<Long> readIndex(long timeoutNanos) {
         return call(result -> requests.readIndex(timeoutNanos, result));
     }

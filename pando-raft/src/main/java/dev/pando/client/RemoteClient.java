@@ -40,12 +40,14 @@ import dev.pando.internal.call.StartWatch;
 import dev.pando.internal.command.CommandReserves;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.Attributes;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Address;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -242,6 +244,12 @@ public final class RemoteClient implements PandoClient {
         checkOpen();
         return StatusPackets.status(
                 await(engine.status(addresses.timeoutNanos(ClientTimeout.STATUS)), "the member's status"));
+    }
+
+    @Override
+    public Map<String, String> leaderAttributes() {
+        checkOpen();
+        return Attributes.of(await(engine.leaderStatus(callTimeoutNanos()), "the leader's attributes"));
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A client on which no group is selected, so that each method for a single cluster fails. Stateless. */
@@ -68,6 +69,11 @@ abstract class GrouplessClient implements PandoClient {
 
     @Override
     public final Status status() {
+        throw noGroup();
+    }
+
+    @Override
+    public final Map<String, String> leaderAttributes() {
         throw noGroup();
     }
 

@@ -10,6 +10,7 @@ import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.status.Attributes;
 import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,9 +55,22 @@ public final class PendingRequests {
         new StatusRequest<>(
                         id -> new Packet.Status(id, false),
                         Packet.StatusReply.class,
+                        status -> true,
                         "No member reported its status",
                         onStatus,
                         onError)
+                .start(timeoutNanos);
+    }
+
+    /** Requests the status until the leader itself responds. */
+    public void leaderStatus(long timeoutNanos, CompletableFuture<Packet.StatusReply> result) {
+        new StatusRequest<>(
+                        id -> new Packet.Status(id, false),
+                        Packet.StatusReply.class,
+                        Attributes::isFromLeader,
+                        "No leader responded",
+                        result::complete,
+                        result::completeExceptionally)
                 .start(timeoutNanos);
     }
 
@@ -95,6 +110,7 @@ public final class PendingRequests {
         new StatusRequest<>(
                         id -> new Packet.ReadIndex(id, false, false),
                         Packet.ReadIndexReply.class,
+                        reply -> true,
                         "No leader reported the commit index",
                         reply -> result.complete(reply.index()),
                         result::completeExceptionally)
@@ -180,18 +196,21 @@ public final class PendingRequests {
     private final class StatusRequest<R extends Packet> extends Request {
         private final Packet packet;
         private final Class<R> responseType;
+        private final Predicate<R> isUsable;
         private final String timeoutPrefix;
         private final Consumer<R> onResult;
 
         StatusRequest(
                 LongFunction<Packet> packet,
                 Class<R> responseType,
+                Predicate<R> isUsable,
                 String timeoutPrefix,
                 Consumer<R> onResult,
                 Consumer<RaftException> onError) {
             super(context, onError);
             this.packet = packet.apply(id);
             this.responseType = responseType;
+            this.isUsable = isUsable;
             this.timeoutPrefix = timeoutPrefix;
             this.onResult = onResult;
         }
@@ -203,9 +222,15 @@ public final class PendingRequests {
 
         @Override
         void onResponse(Packet response) {
-            if (responseType.isInstance(response)) {
+            if (!responseType.isInstance(response)) {
+                return;
+            }
+            R result = responseType.cast(response);
+            if (isUsable.test(result)) {
                 remove();
-                onResult.accept(responseType.cast(response));
+                onResult.accept(result);
+            } else {
+                retryOrFail(null);
             }
         }
 

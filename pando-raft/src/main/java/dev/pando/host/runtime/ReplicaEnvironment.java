@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +134,11 @@ final class ReplicaEnvironment implements Environment {
     @Override
     public Transport transport() {
         return channels;
+    }
+
+    @Override
+    public @Nullable ThreadFactory taskThreads() {
+        return host.environment.taskThreads();
     }
 
     @Override

@@ -150,6 +150,11 @@ public interface Environment extends AutoCloseable {
         return null;
     }
 
+    /** Creates the threads of the application's leader tasks; null if the member is simulated. */
+    default @Nullable ThreadFactory taskThreads() {
+        return null;
+    }
+
     /** Fails the start of the member or host because of an error that nothing else handles. Ignored after the start. */
     default void failStart(Throwable error) {}
 

@@ -76,6 +76,11 @@ public final class PooledEnvironment implements Environment {
     }
 
     @Override
+    public ThreadFactory taskThreads() {
+        return system.taskThreads();
+    }
+
+    @Override
     public void failStart(Throwable error) {
         system.failStart(error);
     }

@@ -78,6 +78,11 @@ public final class SystemEnvironment implements Environment {
     }
 
     @Override
+    public ThreadFactory taskThreads() {
+        return task -> newThread("a leader task", task);
+    }
+
+    @Override
     public ThreadFactory rehearsalThreads() {
         return threads;
     }

@@ -2,12 +2,14 @@ package dev.pando.runtime.local;
 
 import dev.pando.ClientSession;
 import dev.pando.Compaction;
+import dev.pando.InterruptedOperationException;
 import dev.pando.Leadership;
 import dev.pando.Log;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
+import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.RaftException;
@@ -30,6 +32,7 @@ import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.CompactionIndex;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.PendingCalls;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
@@ -45,6 +48,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +76,9 @@ public final class LocalMember implements Member, AccessControlled {
     private final MemberCloser closer;
     private final HaltCalls halts;
     private final PendingCalls waiters;
+    private final LeaderTasks tasks;
+    private final LeaderAttributeReads attributeReads;
+    private final @Nullable ThreadFactory taskThreads;
 
     /** @param closed completes when the member has released its resources */
     public LocalMember(RaftNode node, NodeResources resources, CompletableFuture<Void> closed) {
@@ -87,7 +94,10 @@ public final class LocalMember implements Member, AccessControlled {
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
         this.waiters = PendingCalls.until(this.closed);
-        this.closer = new MemberCloser(node, components, resources, this.closed, waiters);
+        this.tasks = new LeaderTasks(node, components, loops.guard);
+        this.attributeReads = new LeaderAttributeReads(node, components.requests);
+        this.taskThreads = resources.environment().taskThreads();
+        this.closer = new MemberCloser(node, components, resources, this.closed, waiters, tasks);
         this.halts = new HaltCalls(node, components.skips, loops, closer);
         this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {
@@ -286,6 +296,43 @@ public final class LocalMember implements Member, AccessControlled {
         return components.statusPublisher.readiness();
     }
 
+    @Override
+    public void awaitReady(Duration timeout) {
+        loops.guard.check();
+        ReadinessWait.await(this::readiness, closer, Timeouts.toNanos(timeout));
+    }
+
+    @Override
+    public void setAttribute(String name, String value) {
+        components.statusPublisher.setAttribute(name, value);
+    }
+
+    @Override
+    public Map<String, String> leaderAttributes() {
+        loops.guard.check();
+        long limitMs = node.config().appendTimeoutMs();
+        CompletableFuture<Map<String, String>> read = readLeaderAttributes();
+        try {
+            return Futures.await(
+                    read,
+                    limitMs,
+                    () -> new NoLeaderException("No leader responded within " + limitMs + " ms. "
+                            + briefStatus().obstacle()),
+                    e -> new InterruptedOperationException(
+                            "The thread was interrupted while waiting for the leader's attributes.", e));
+        } finally {
+            read.cancel(false);
+        }
+    }
+
+    /** Like {@link #leaderAttributes}, without waiting and without a timeout. Completes on the node's event loop. */
+    public CompletableFuture<Map<String, String>> readLeaderAttributes() {
+        CompletableFuture<Map<String, String>> read = new CompletableFuture<>();
+        closer.failOnStop(read, cause -> Failures.closed("The member is closed.", cause));
+        node.executeUnlessStopped(() -> attributeReads.add(read));
+        return read;
+    }
+
     /** Publishes a change of health that arose outside the node, and wakes a quiescent replica to report it. */
     public void refreshHealth() {
         node.executeUnlessStopped(components.statusPublisher::refresh);
@@ -334,6 +381,17 @@ public final class LocalMember implements Member, AccessControlled {
     public Subscription onLeadership(Consumer<Optional<Leadership>> consumer) {
         Objects.requireNonNull(consumer, "consumer");
         return components.statusPublisher.onLeadership(consumer);
+    }
+
+    @Override
+    public Subscription whileLeader(String name, LeaderTask task) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(task, "task");
+        if (taskThreads == null) {
+            throw new UnsupportedOperationException(
+                    "whileLeader() needs a thread, and the simulator has none. Use TestCluster, or onLeadership().");
+        }
+        return tasks.add(name, task, taskThreads);
     }
 
     @Override

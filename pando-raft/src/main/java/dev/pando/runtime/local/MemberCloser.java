@@ -45,6 +45,7 @@ final class MemberCloser {
     private final CompletableFuture<Void> closed;
 
     private final PendingCalls waiters;
+    private final LeaderTasks tasks;
     private final ShutdownWatch watch;
 
     MemberCloser(
@@ -52,12 +53,14 @@ final class MemberCloser {
             NodeComponents components,
             NodeResources resources,
             CompletableFuture<Void> closed,
-            PendingCalls waiters) {
+            PendingCalls waiters,
+            LeaderTasks tasks) {
         this.node = node;
         this.components = components;
         this.loops = resources.loops();
         this.closed = closed;
         this.waiters = waiters;
+        this.tasks = tasks;
         this.watch = new ShutdownWatch(resources, closed);
     }
 
@@ -96,6 +99,7 @@ final class MemberCloser {
                 2 * node.config().joinTimeoutMs(),
                 () -> new OutcomeUnknownException("Leaving the cluster timed out" + advice),
                 e -> new OutcomeUnknownException("Leaving the cluster was interrupted" + advice, e));
+        tasks.close();
         loops.notifier.awaitLastNotifications();
     }
 
@@ -141,6 +145,7 @@ final class MemberCloser {
 
     void close() {
         checkMayAwaitStop();
+        tasks.close();
         watch.start();
         awaitCalls();
         RaftOptions options = node.config().options();

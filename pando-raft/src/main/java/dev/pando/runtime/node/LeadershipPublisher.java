@@ -9,6 +9,7 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ final class LeadershipPublisher {
     /** The subscribers' latest value; null if that is empty. */
     private @Nullable Leadership published;
 
+    private LongConsumer observer = term -> {};
+
     LeadershipPublisher(NodeContext node, @Nullable StateMachineRunner machines, Notifier notifier) {
         this.node = node;
         this.machines = machines;
@@ -42,6 +45,13 @@ final class LeadershipPublisher {
     Member.Subscription subscribe(Consumer<Optional<Leadership>> consumer) {
         hasHadSubscriber = true;
         return topic.subscribe(consumer);
+    }
+
+    /** Sets the only observer. It receives the published term, or 0 for none, now and after each update. */
+    void observe(LongConsumer newObserver) {
+        hasHadSubscriber = true;
+        observer = newObserver;
+        update();
     }
 
     /** Called on each tick, after progress or a change of leader, and when the node stops. */
@@ -60,6 +70,7 @@ final class LeadershipPublisher {
         if (committed != null) {
             publish(isApplied(committed.index()) ? committed : null);
         }
+        observer.accept(published == null ? 0 : published.term());
     }
 
     /** The applied index alone does not decide, because it passes over the entries of a halted state machine. */

@@ -24,6 +24,7 @@ import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.Alarms;
+import dev.pando.status.Attributes;
 import dev.pando.status.Dispute;
 import dev.pando.status.PeerReport;
 import dev.pando.status.RecoveryConflict;
@@ -32,7 +33,9 @@ import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -50,6 +53,7 @@ public final class StatusPublisher {
     private final Notifier.Topic<Term> terms;
     private final Notifier.Topic<Roster> rosters;
     private final LeadershipPublisher leadership;
+    private final AtomicReference<Map<String, String>> attributes;
 
     private volatile Term term = new Term(0, Optional.empty());
     private volatile Roster roster = new Roster(0, List.of(), List.of());
@@ -90,6 +94,7 @@ public final class StatusPublisher {
         this.terms = notifier.newTopic(1);
         this.rosters = notifier.newTopic(1);
         this.leadership = new LeadershipPublisher(node, components.machines, notifier);
+        this.attributes = new AtomicReference<>(node.config().options().attributes());
         this.loopState = capture();
         terms.publish(term);
         rosters.publish(roster);
@@ -213,6 +218,16 @@ public final class StatusPublisher {
         return leadership.subscribe(consumer);
     }
 
+    /** See {@link LeadershipPublisher#observe}. Called on the node's event loop. */
+    public void observeLeadership(LongConsumer observer) {
+        leadership.observe(observer);
+    }
+
+    /** May be called from any thread. */
+    public void setAttribute(String name, String value) {
+        attributes.updateAndGet(all -> Attributes.with(all, name, value));
+    }
+
     public Member.Subscription onRoster(Consumer<Roster> consumer) {
         return rosters.subscribe(consumer);
     }
@@ -330,11 +345,12 @@ public final class StatusPublisher {
         }
         refresh();
         MemberId leader = node.core().leader();
-        return StatusPackets.packet(
+        Packet.StatusReply reply = StatusPackets.packet(
                 requestId,
                 status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
                 leader != null && components.peers.isOutboundBusy(leader),
                 healthReport());
+        return requestId == StatusPoller.PING_ID ? reply : Attributes.addTo(reply, attributes.get());
     }
 
     private PeerReport.Builder healthReport() {

@@ -29,6 +29,7 @@ final class ConfiguredOptions {
         set("data-dir", properties.dataDir(), RaftOptions::dataDir);
         set("advertise", properties.advertise(), RaftOptions::advertise);
         set("peers", properties.peers().isEmpty() ? null : properties.peers(), this::withPeers);
+        properties.attributes().forEach(this::setAttribute);
         set("priority", properties.priority(), RaftOptions::priority);
         set("max-connections", properties.maxConnections(), RaftOptions::maxConnections);
         set("election-timeout", properties.electionTimeout(), RaftOptions::electionTimeout);
@@ -54,6 +55,10 @@ final class ConfiguredOptions {
             options = options.acceptMixedLog();
         }
         return options;
+    }
+
+    private void setAttribute(String name, String value) {
+        set("attributes." + name, value, (o, text) -> o.attribute(name, text));
     }
 
     /** Applies {@code pando.witness} to the finished options, and rejects the properties that contradict it. */

@@ -4,6 +4,7 @@ import dev.pando.RaftOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
@@ -55,6 +56,7 @@ import org.springframework.util.unit.DataSize;
  *     0.5 s of CPU time once per JVM.
  * @param allowNoPolicy Whether to start without an access policy although the last run enforced one, or the members to
  *     join all do. Every client then has all rights on this member.
+ * @param attributes Facts about this member, such as its URL, that members and clients can read while it leads.
  * @apiNote Application API.
  * @since 0.1
  */
@@ -88,13 +90,14 @@ public record PandoProperties(
         @Nullable Path accessFile,
         @DefaultValue("false") boolean witness,
         @DefaultValue("false") boolean rehearseFailover,
-        @DefaultValue("false") boolean allowNoPolicy) {
+        @DefaultValue("false") boolean allowNoPolicy,
+        @DefaultValue Map<String, String> attributes) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
     public PandoProperties {}
 
-    /** Creates properties without {@code allowNoPolicy}. */
+    /** Creates properties without {@code allowNoPolicy} and attributes. */
     public PandoProperties(
             boolean enabled,
             String listen,
@@ -153,7 +156,8 @@ public record PandoProperties(
                 accessFile,
                 witness,
                 rehearseFailover,
-                false);
+                false,
+                Map.of());
     }
 
     /** Creates properties of a full member without an access file or a failover rehearsal. */

@@ -251,6 +251,14 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void attributesArePublished() {
+        application()
+                .withPropertyValues("pando.found=true", "pando.attributes.http.baseUrl=http://a:80")
+                .run(context -> assertThat(context.getBean(Member.class).leaderAttributes())
+                        .containsEntry("http.baseUrl", "http://a:80"));
+    }
+
+    @Test
     void customizersOverrideProperties() {
         application()
                 .withPropertyValues("pando.found=true", "pando.priority=3")

@@ -213,6 +213,18 @@ final class QuiescentWorkTest {
     }
 
     @Test
+    void aFollowerOfAQuiescentGroupReadsTheLeadersAttributes() {
+        QuiescentGroup group = new QuiescentGroup(3, 1, WITH_ALARM);
+        group.awaitQuiescence(group.scenario.hosts());
+        QuiescentGroup.replica(group.leader).setAttribute("url", "a");
+
+        var read = QuiescentGroup.replica(group.follower(0)).readLeaderAttributes();
+        group.scenario.runFor(100);
+
+        assertThat(read.getNow(null)).containsEntry("url", "a");
+    }
+
+    @Test
     void aPendingDeadlineWakesTheGroupOnTime() {
         QuiescentGroup group = new QuiescentGroup(3, 1, WITH_ALARM);
         long deadlineMs = setAlarm(group, 300_000) + 300_000;
