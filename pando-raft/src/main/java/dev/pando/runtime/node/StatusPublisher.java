@@ -33,7 +33,6 @@ import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -53,8 +52,8 @@ public final class StatusPublisher {
     private final Notifier.Topic<Term> terms;
     private final Notifier.Topic<Roster> rosters;
     private final LeadershipPublisher leadership;
-    private final AtomicReference<Map<String, String>> attributes;
 
+    private volatile Map<String, String> attributes;
     private volatile Term term = new Term(0, Optional.empty());
     private volatile Roster roster = new Roster(0, List.of(), List.of());
     private volatile LoopState loopState;
@@ -94,7 +93,7 @@ public final class StatusPublisher {
         this.terms = notifier.newTopic(1);
         this.rosters = notifier.newTopic(1);
         this.leadership = new LeadershipPublisher(node, components.machines, notifier);
-        this.attributes = new AtomicReference<>(node.config().options().attributes());
+        this.attributes = node.config().options().attributes();
         this.loopState = capture();
         terms.publish(term);
         rosters.publish(roster);
@@ -224,8 +223,8 @@ public final class StatusPublisher {
     }
 
     /** May be called from any thread. */
-    public void setAttribute(String name, String value) {
-        attributes.updateAndGet(all -> Attributes.with(all, name, value));
+    public synchronized void setAttribute(String name, String value) {
+        attributes = Attributes.with(attributes, name, value);
     }
 
     public Member.Subscription onRoster(Consumer<Roster> consumer) {
@@ -350,7 +349,7 @@ public final class StatusPublisher {
                 status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
                 leader != null && components.peers.isOutboundBusy(leader),
                 healthReport());
-        return requestId == StatusPoller.PING_ID ? reply : Attributes.addTo(reply, attributes.get());
+        return requestId == StatusPoller.PING_ID ? reply : Attributes.addTo(reply, attributes);
     }
 
     private PeerReport.Builder healthReport() {
