@@ -57,7 +57,7 @@ public final class SystemEnvironment implements Environment {
             loops.add(loop);
             return loop;
         } catch (RuntimeException | Error e) {
-            if (kind != LoopKind.QUERIES) {
+            if (kind != LoopKind.QUERIES && kind != LoopKind.NOTIFIER) {
                 loops.forEach(EventLoop::close); // the start fails before the earlier loops have an owner
             }
             throw e;
