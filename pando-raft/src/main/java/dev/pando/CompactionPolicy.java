@@ -8,6 +8,8 @@ import java.util.Objects;
  * Decides when a member takes a snapshot of its state machines and compacts the log that the snapshot covers. When disk
  * space is short, a member compacts earlier, unless its policy is {@link #never}.
  *
+ * <p>A {@link Projection} follows the policy too. It calls the policy on its own thread, and never compacts earlier.
+ *
  * @apiNote Application API.
  * @since 0.1
  */

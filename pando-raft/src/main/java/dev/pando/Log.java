@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.function.Supplier;
 
 /**
  * The replicated log, accessed through one member. Any member accepts appends: a follower forwards them to the leader
@@ -85,6 +86,23 @@ public interface Log {
     CompletableFuture<Appended> appendAsync(byte[] payload);
 
     /**
+     * Builds state from this raw log in the background, and keeps it up to date. The projection restores the snapshot,
+     * applies the entries after it, and reports them to {@link Sync}. If entries are compacted before it has applied
+     * them, it starts over from the new snapshot. It compacts the log from the state, as {@link
+     * RaftOptions#compaction(CompactionPolicy)} decides. It stops when the member does.
+     *
+     * <p>If entries were deleted without a snapshot of the state, the projection fails with {@link CompactedException}.
+     *
+     * @param factory creates a new, empty state each time that the projection starts or starts over
+     * @throws IllegalStateException if this member has state machines, retention limits or an open projection
+     * @throws ClosedException if the member is closed
+     * @since 0.5
+     */
+    default <S extends Projection.State> Projection<S> project(Supplier<? extends S> factory) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement project().");
+    }
+
+    /**
      * Takes a snapshot and deletes the whole log segments that it covers from this member's log, and waits until both
      * are done. A leader may keep entries that a follower still needs. Appends and reads continue. Each member compacts
      * its own log (§5.1). The snapshot is durable before anything is deleted.
@@ -140,7 +158,8 @@ public interface Log {
      * {@link CompactedException} that identifies the snapshot.
      *
      * @param fromIndex the first index to deliver; may be beyond the end of the log. 0 means the beginning, like 1, and
-     *     never skips compacted entries: use {@link #listenFromSnapshot} for a log that may be compacted
+     *     never skips compacted entries: it fails once a compaction has deleted the first segment, which a small log
+     *     may never show. Use {@link #project} or {@link #listenFromSnapshot} for a log that may be compacted
      * @param bufferBytes how many bytes of entries to buffer for a slow consumer, 1 or more. A full buffer delays only
      *     this listener
      */

@@ -643,8 +643,8 @@ public final class RaftOptions {
     }
 
     /**
-     * Sets when a log with state machines is compacted. By default, it is compacted once it is as large as the latest
-     * snapshot and at least 64 MiB.
+     * Sets when a log with state machines or a {@link Projection} is compacted. By default, it is compacted once it is
+     * as large as the latest snapshot and at least 64 MiB.
      */
     public RaftOptions compaction(CompactionPolicy policy) {
         Objects.requireNonNull(policy, "policy");

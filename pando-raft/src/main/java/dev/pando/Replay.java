@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * A member's current snapshot and the log entries after it, from which the application can rebuild its state and then
  * follow the log. First read the snapshot's events (the records passed to {@link Log#compact}), then {@link #entries},
- * which continue indefinitely.
+ * which continue indefinitely. On a member, {@link Log#project} does this for you.
  *
  * @apiNote Application API.
  * @since 0.1

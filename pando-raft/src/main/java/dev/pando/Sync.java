@@ -6,7 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Provides linearizable reads of state that the application builds from the log itself. The application reports its
  * progress with {@link #ack}. Before a read, it obtains a {@link #barrier} index and {@linkplain #await(long) waits}
- * until it has applied that index.
+ * until it has applied that index. A {@link Projection} does all three itself. If it fails, waiting for an index that
+ * it has not reached fails with {@link ClosedException}.
  *
  * @apiNote Application API.
  * @since 0.1

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Member;
+import dev.pando.Projection;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.Snapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The loop of docs/guide/log.md, on a real member that stops and resumes. */
+/** The projection of docs/guide/log.md, on a real member that stops and resumes. */
 @Tag("real-clock")
 final class LatestValuesTest {
-    private static final int COMPACT_EVERY = 500;
-
     @TempDir
     Path dir;
 
@@ -35,35 +33,26 @@ final class LatestValuesTest {
         member.log().appendAll(payloads);
     }
 
-    private static Thread run(LatestValues values) {
-        Thread thread = new Thread(values, "values");
-        thread.start();
-        return thread;
+    private static Optional<String> get(Projection<LatestValues> values, String key) {
+        return values.read(state -> state.get(key));
     }
 
     @Test
-    void compactedValuesSurviveARestart() throws InterruptedException {
-        Thread running;
+    void compactedValuesSurviveARestart() {
         try (Member member = options().start("127.0.0.1:0")) {
-            LatestValues values = new LatestValues(member, COMPACT_EVERY);
-            running = run(values);
+            Projection<LatestValues> values = member.log().project(LatestValues::new);
+            member.log().append("not a pair".getBytes(UTF_8));
             append(member, 0, 2_000);
-            member.sync().await(member.sync().barrier());
-            assertThat(values.get("key7")).hasValue("1997");
-            assertThat(values.get("key10")).isEmpty();
-            Optional<Snapshot> snapshot = member.log().snapshot();
-            assertThat(snapshot.map(Snapshot::index)).hasValue(2_000L);
-            snapshot.ifPresent(Snapshot::close);
+            assertThat(get(values, "key7")).hasValue("1997");
+            assertThat(get(values, "key10")).isEmpty();
+            values.compact();
+            assertThat(member.log().firstIndex()).isGreaterThan(1);
         }
-        running.join();
         try (Member member = options().resume("127.0.0.1:0")) {
-            LatestValues values = new LatestValues(member, COMPACT_EVERY);
-            running = run(values);
+            Projection<LatestValues> values = member.log().project(LatestValues::new);
             append(member, 2_000, 2_001);
-            member.sync().await(member.sync().barrier());
-            assertThat(values.get("key0")).hasValue("2000");
-            assertThat(values.get("key7")).hasValue("1997");
+            assertThat(get(values, "key0")).hasValue("2000");
+            assertThat(get(values, "key7")).hasValue("1997");
         }
-        running.join();
     }
 }

@@ -6,6 +6,7 @@ import dev.pando.NotDoneException;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.format.EmptyState;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -130,7 +131,7 @@ public record RemoteReplay(Optional<Snapshot> snapshot, Listener entries) implem
                 if (event.length < length) {
                     throw new EOFException();
                 }
-                return event;
+                return EmptyState.isMarker(event) ? readEvent() : event;
             }
 
             @Override

@@ -56,6 +56,7 @@ public final class MemberLoops {
     public final BlockingGuard snapshotsGuard;
 
     private final Environment environment;
+    private final String projectionLoopName;
     private final boolean withMachines;
     private final Supplier<EventLoop> queryLoopFactory;
     private final List<EventLoop> queries = new CopyOnWriteArrayList<>();
@@ -75,6 +76,7 @@ public final class MemberLoops {
 
     public MemberLoops(Environment environment, String name, RaftOptions options) {
         this.environment = environment;
+        this.projectionLoopName = name + "-projection";
         this.withMachines = !options.machines().isEmpty();
         LoopKind machineKind = DirectoryFactory.isUsedBy(options) ? LoopKind.BLOCKING_MACHINES : LoopKind.MACHINES;
         this.node = environment.loop(LoopKind.RAFT, name + "-node", this::failMember);
@@ -158,6 +160,11 @@ public final class MemberLoops {
         EventLoop loop = environment.loop(LoopKind.NOTIFIER, name + "-access", this::failMember);
         access = loop;
         return loop;
+    }
+
+    /** Creates the loop of a projection, whose code may block for any time. The caller closes it. */
+    public EventLoop newProjectionLoop(Consumer<Throwable> onFailure) {
+        return environment.loop(LoopKind.NOTIFIER, projectionLoopName, onFailure);
     }
 
     /** Creates a loop for concurrent reads. */

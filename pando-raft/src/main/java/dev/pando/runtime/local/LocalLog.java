@@ -10,8 +10,10 @@ import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
+import dev.pando.Projection;
 import dev.pando.Raft;
 import dev.pando.RaftException;
+import dev.pando.RaftOptions;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
@@ -35,6 +37,7 @@ import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
 import dev.pando.runtime.node.NodeComponents;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.SnapshotStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedList;
@@ -45,11 +48,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Log} of a member in this process. Called by any thread. */
 public final class LocalLog implements Log {
-    private static final int LISTENER_BYTES = 1 << 20;
+    static final int LISTENER_BYTES = 1 << 20;
 
     /** The approximate memory overhead of a pending append, in addition to its payload. */
     private static final int OVERHEAD_BYTES = 200;
@@ -59,6 +63,7 @@ public final class LocalLog implements Log {
     private final EntryDispatcher dispatcher;
     private final LogStore store;
     private final MemberLoops loops;
+    private final LocalSync sync;
     private final EntryLimit entryLimit;
     private final PendingBytesLimiter limiter;
     private final CommandReserves reserves = new CommandReserves();
@@ -68,11 +73,13 @@ public final class LocalLog implements Log {
 
     // Guarded by lock.
     private final List<CompletableFuture<Void>> compactions = new ArrayList<>();
+    private @Nullable LocalProjection<?> latestProjection;
 
     /** The reason for closing. Written under the lock, before any call is rejected because of it. */
     private volatile @Nullable RaftException closed;
 
-    LocalLog(NodeContext node, NodeComponents components, LogStore store, MemberLoops loops) {
+    LocalLog(NodeContext node, NodeComponents components, LogStore store, MemberLoops loops, LocalSync sync) {
+        this.sync = sync;
         this.loops = loops;
         this.node = node;
         this.components = components;
@@ -311,9 +318,14 @@ public final class LocalLog implements Log {
     /** Closes the log: all later appends fail. */
     void close(RaftException reason) {
         List<CompletableFuture<Void>> compacting;
+        LocalProjection<?> projection;
         synchronized (lock) {
             closed = reason;
             compacting = List.copyOf(compactions);
+            projection = latestProjection;
+        }
+        if (projection != null) {
+            dispatcher.loop().execute(() -> projection.memberStopped(reason));
         }
         limiter.close();
         List<PendingAppend<?>> unsent = components.memberSession.batcher().close();
@@ -326,11 +338,51 @@ public final class LocalLog implements Log {
         dispatcher.loop().execute(() -> unsent.forEach(append -> append.failUnsent(reason)));
     }
 
+    boolean isClosed() {
+        return closed != null;
+    }
+
+    @Override
+    public <S extends Projection.State> Projection<S> project(Supplier<? extends S> factory) {
+        Objects.requireNonNull(factory, "factory");
+        checkAllowsProjection();
+        synchronized (lock) {
+            if (closed != null) {
+                throw Failures.closed("The member has stopped.", closed);
+            }
+            if (latestProjection != null && !latestProjection.isStopped()) {
+                throw new IllegalStateException("This member already has a projection, and its snapshot can hold only"
+                        + " one state. Combine the states in one class, or close the other projection first.");
+            }
+            LocalProjection<S> projection = new LocalProjection<>(node, this, sync, loops, factory);
+            latestProjection = projection;
+            projection.start();
+            return projection;
+        }
+    }
+
+    private void checkAllowsProjection() {
+        WitnessCalls.requireFullMember(node, "serve its log");
+        if (components.machines != null) {
+            throw new IllegalStateException("A projection needs a raw log, but state machines are registered. Query the"
+                    + " state machines instead.");
+        }
+        RaftOptions options = node.config().options();
+        if (options.retainBytes() > 0 || options.retainAge() != null) {
+            throw new IllegalStateException("Retention deletes entries that a projection needs. Remove retainBytes and"
+                    + " retainAge from every member's options: the projection compacts the log itself.");
+        }
+    }
+
     @Override
     public void compact(long until, Iterable<byte[]> events) {
         loops.snapshotsGuard.check();
+        awaitCompaction(compactAsync(until, events));
+    }
+
+    static void awaitCompaction(CompletableFuture<Void> compaction) {
         Futures.await(
-                compactAsync(until, events),
+                compaction,
                 Long.MAX_VALUE,
                 () -> new OutcomeUnknownException("Timed out waiting for log compaction."),
                 e -> new OutcomeUnknownException(
@@ -372,6 +424,16 @@ public final class LocalLog implements Log {
     @Override
     public Optional<Snapshot> snapshot() {
         WitnessCalls.requireFullMember(node, "serve its snapshot");
+        return openSnapshot().map(Snapshot.class::cast);
+    }
+
+    /** Returns the size of the current snapshot on disk; 0 if there is none. */
+    long snapshotBytes() {
+        SnapshotStore.Snapshot current = store.snapshots().current();
+        return current == null ? 0 : current.fileBytes();
+    }
+
+    Optional<LocalSnapshot> openSnapshot() {
         return LocalSnapshot.open(
                 store,
                 corruption -> components.repairCoordinator.found(corruption, CorruptionListener.APPLICATION_RETRIES));
@@ -399,7 +461,7 @@ public final class LocalLog implements Log {
         }
         FeedSource source = new FeedSource();
         BufferedListener listener = new BufferedListener(bufferBytes, source).guardedBy(loops.guard);
-        source.feed = dispatcher.feed(first, Long.MAX_VALUE, new EntryDispatcher.Sink() {
+        source.feed = feed(first, new EntryDispatcher.Sink() {
             @Override
             public void accept(List<LogEntry> entries) {
                 listener.accept(entries.stream().map(Entry::new).toList());
@@ -412,6 +474,10 @@ public final class LocalLog implements Log {
         });
         listener.grantInitialCredit();
         return listener;
+    }
+
+    EntryDispatcher.Feed feed(long fromIndex, EntryDispatcher.Sink sink) {
+        return dispatcher.feed(fromIndex, Long.MAX_VALUE, sink);
     }
 
     @Override

@@ -86,8 +86,8 @@ public final class LocalMember implements Member, AccessControlled {
         this.components = node.components();
         this.loops = resources.loops();
         this.callbacks = resources.loops().callbacks;
-        this.log = new LocalLog(node, components, resources.store(), loops);
         this.sync = new LocalSync(node, components.requests, components.acceptedCalls, callbacks, loops.guard);
+        this.log = new LocalLog(node, components, resources.store(), loops, sync);
         this.self = new Peer(node.self(), node.advertised(), node.config().isWitness());
         this.group = resources.environment().groupName();
         this.access = resources.access();

@@ -6,6 +6,7 @@ import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.StorageFailedException;
 import dev.pando.internal.Failures;
+import dev.pando.internal.format.EmptyState;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.CorruptLogException;
@@ -23,6 +24,7 @@ final class LocalSnapshot implements Snapshot {
     private final SnapshotStore.Reader reader;
     private final Consumer<CorruptLogException> onCorruption;
     private boolean isTaken;
+    private boolean holdsState;
     private volatile boolean isClosed;
 
     private LocalSnapshot(SnapshotStore.Reader reader, Consumer<CorruptLogException> onCorruption) {
@@ -35,7 +37,7 @@ final class LocalSnapshot implements Snapshot {
      *
      * @param onCorruption called on the reading thread if corruption is found, now or during a later read
      */
-    static Optional<Snapshot> open(LogStore store, Consumer<CorruptLogException> onCorruption) {
+    static Optional<LocalSnapshot> open(LogStore store, Consumer<CorruptLogException> onCorruption) {
         try {
             SnapshotStore.Reader reader = store.snapshots().open();
             return reader == null ? Optional.empty() : Optional.of(new LocalSnapshot(reader, onCorruption));
@@ -57,6 +59,11 @@ final class LocalSnapshot implements Snapshot {
                 "This member's snapshot can't be read: " + Failures.messageOf(e)
                         + " Open it again after the member has repaired it, or read it from another member.",
                 e);
+    }
+
+    /** Returns whether the snapshot holds a state, even an empty one. Valid once the events have been read. */
+    boolean holdsState() {
+        return holdsState;
     }
 
     private void checkOpen() {
@@ -120,6 +127,10 @@ final class LocalSnapshot implements Snapshot {
                 checkOpen();
                 try {
                     ahead = content.event();
+                    holdsState |= ahead != null;
+                    if (ahead != null && EmptyState.isMarker(ahead)) {
+                        ahead = content.event();
+                    }
                 } catch (IOException e) {
                     checkOpen(); // another thread may have closed it, which is no sign of corruption
                     throw unreadable(e, onCorruption);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,9 @@ public final class LocalSync implements Sync {
     private final Map<CompletableFuture<Long>, List<CompletableFuture<Long>>> inFlight = new LinkedHashMap<>();
 
     private @Nullable RaftException closed;
+
+    /** Creates the exception for waiters while the projection has failed and nothing else acknowledges entries. */
+    private @Nullable Supplier<RaftException> applyFailure;
 
     LocalSync(
             NodeContext node, LeaderRequests requests, AcceptedCalls calls, EventLoop callbacks, BlockingGuard guard) {
@@ -82,12 +86,29 @@ public final class LocalSync implements Sync {
     public void ack(long index) {
         List<CompletableFuture<Void>> reached = new ArrayList<>();
         synchronized (lock) {
+            applyFailure = null;
             acked = Math.max(acked, index);
             Map<Long, List<CompletableFuture<Void>>> below = awaiting.headMap(acked, true);
             below.values().forEach(reached::addAll);
             below.clear();
         }
         reached.forEach(future -> future.complete(null));
+    }
+
+    /** Fails all waits for a later index, until the next {@link #ack} or {@link #clearApplyFailure}. Never blocks. */
+    void applyFailed(Supplier<RaftException> failure) {
+        List<CompletableFuture<Void>> waiting = new ArrayList<>();
+        synchronized (lock) {
+            applyFailure = failure;
+            awaiting.values().forEach(waiting::addAll);
+        }
+        callbacks.execute(() -> waiting.forEach(future -> future.completeExceptionally(failure.get())));
+    }
+
+    void clearApplyFailure() {
+        synchronized (lock) {
+            applyFailure = null;
+        }
     }
 
     @Override
@@ -216,6 +237,9 @@ public final class LocalSync implements Sync {
             }
             if (closed != null) {
                 return CompletableFuture.failedFuture(Failures.closed("The member has stopped.", closed));
+            }
+            if (applyFailure != null) {
+                return CompletableFuture.failedFuture(applyFailure.get());
             }
             CompletableFuture<Void> future = guard.newFuture();
             awaiting.computeIfAbsent(index, i -> new ArrayList<>()).add(future);
