@@ -1,6 +1,7 @@
 package dev.pando.testkit.faulty;
 
 import dev.pando.Codec;
+import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.recovery.Node;
@@ -128,6 +129,13 @@ public final class Deployment implements Site.Application {
         return has(Trait.FREQUENT_SNAPSHOTS)
                 ? options.compaction(log -> log.entries() >= ENTRIES_PER_SNAPSHOT)
                 : options;
+    }
+
+    @Override
+    public boolean hasFailedToStart(Node node) {
+        AppProcess process = process(node);
+        boolean isRejectedAsOld = node.failure instanceof InvalidDataException && process.isOutdated();
+        return process.hasFailedToStart() || isRejectedAsOld;
     }
 
     /** Returns a machine's latest process, which may have ended. */

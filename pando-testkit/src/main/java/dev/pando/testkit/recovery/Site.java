@@ -76,6 +76,11 @@ public final class Site implements FaultTargets, FaultListener {
     public interface Application {
         /** Registers the state machines of a process that is starting. */
         RaftOptions register(Node node, RaftOptions options);
+
+        /** Returns whether the application's factory or its outdated release has ended a node's latest process. */
+        default boolean hasFailedToStart(Node node) {
+            return false;
+        }
     }
 
     public Site(

@@ -52,7 +52,10 @@ final class StopCauses {
         }
     }
 
-    private static @Nullable String objectionToExit(Node node, Generation own, Throwable failure) {
+    private @Nullable String objectionToExit(Node node, Generation own, Throwable failure) {
+        if (site.application.hasFailedToStart(node)) {
+            return null;
+        }
         boolean hasJoined = node.status != null;
         boolean isMisused = node.isCopy || own.isCompromised || own.hasRolledBack;
         boolean isRemoved = MemberRemedy.of(failure) == MemberRemedy.REJOIN;
