@@ -14,6 +14,7 @@ nav:
       - guide/tutorial.md
       - guide/concepts.md
       - guide/log.md
+      - guide/services.md
       - guide/state-machines.md
       - guide/application-code.md
       - guide/upgrading-applications.md
@@ -51,6 +52,7 @@ nav:
       - reference/capacity.md
       - reference/members.md
       - reference/clients.md
+      - reference/services.md
       - reference/state-machines.md
       - reference/halts.md
       - reference/divergence.md

@@ -31,6 +31,7 @@
     <module>pando-testkit</module>
     <module>pando-recipes</module>
     <module>pando-rocksdb</module>
+    <module>pando-service</module>
     <module>pando-micrometer</module>
     <module>pando-http</module>
     <module>pando-cli</module>
@@ -157,6 +158,11 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-service</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -28,7 +28,9 @@ class NightShiftTest {
             NightShift.schedule(first, "sweeping", INTERVAL, ann::complete);
             long annsToken = ann.get(1, TimeUnit.MINUTES);
 
-            try (Member second = Raft.options().dataDir(dir.resolve("2")).join(":0", List.of(first.self().address()))) {
+            try (Member second = Raft.options()
+                    .dataDir(dir.resolve("2"))
+                    .join(":0", List.of(first.self().address()))) {
                 NightShift.schedule(second, "sweeping", INTERVAL, bob::complete);
                 first.leave();
                 assertTrue(bob.get(1, TimeUnit.MINUTES) > annsToken);

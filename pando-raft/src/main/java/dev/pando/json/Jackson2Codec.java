@@ -53,6 +53,13 @@ final class Jackson2Codec<T> implements Codec<T> {
         }
     }
 
+    static ObjectMapper mapperFor(Type type, ObjectMapper mapper) {
+        ObjectMapper extended = withJdkTypes(mapper, type);
+        TypeSurvey<JavaType> survey = survey(extended, type);
+        survey.requireNoProblems();
+        return Jackson2Additions.addTo(extended, survey);
+    }
+
     static <T> Codec<T> withDefaults(Class<T> type) {
         return of(DEFAULT, type);
     }

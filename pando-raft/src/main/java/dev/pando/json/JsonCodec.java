@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.Codec;
 import dev.pando.internal.evolution.ResultFormat;
+import java.lang.reflect.Type;
 
 /**
  * A codec that encodes values as JSON with Jackson. The application must add {@code jackson-databind} 2 or 3 itself;
@@ -63,6 +64,18 @@ public final class JsonCodec<T> implements Codec<T> {
     @SuppressWarnings("exports") // only callers that have Jackson use this
     public static <T> JsonCodec<T> of(TypeReference<T> type, ObjectMapper mapper) {
         return new JsonCodec<>(Jackson2Codec.of(mapper, type.getType()));
+    }
+
+    /**
+     * Returns a Jackson 2 mapper that handles a type as a codec would, for JSON that you read or write yourself. The
+     * result is the given mapper, or a copy with what that one lacks.
+     *
+     * @throws IllegalArgumentException if the mapper cannot both write and read every part of the type
+     * @since 0.5
+     */
+    @SuppressWarnings("exports") // only callers that have Jackson use this
+    public static ObjectMapper mapperFor(Type type, ObjectMapper mapper) {
+        return Jackson2Codec.mapperFor(type, mapper);
     }
 
     /** Returns whether this module can use a class. A named module cannot use one that is on the class path. */

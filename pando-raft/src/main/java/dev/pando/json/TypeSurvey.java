@@ -119,6 +119,15 @@ final class TypeSurvey<T> {
         nestedProblems.forEach(this::warn);
     }
 
+    /** Rejects a type that has any problem. */
+    void requireNoProblems() {
+        if (hasProblems()) {
+            List<String> all = new ArrayList<>(problems);
+            all.addAll(nestedProblems);
+            throw new IllegalArgumentException(String.join(" ", all));
+        }
+    }
+
     private boolean canWriteRoot() {
         try {
             return mapper.canWrite(root);

@@ -4,6 +4,7 @@ import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.QueryType;
 import dev.pando.Queryable;
+import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.testkit.machine.QuerySource;
@@ -101,6 +102,16 @@ public final class MachineSimulation<C, R> {
     }
 
     /**
+     * Creates a simulation of a type with its factory, on the heap or in a directory, such as that of a service.
+     *
+     * @since 0.5
+     */
+    public static <C, R> MachineSimulation<C, R> of(
+            RegisteredMachine<C, R> machine, Function<RandomGenerator, ? extends C> commands) {
+        return of(machine.type(), machine.factory(), commands);
+    }
+
+    /**
      * Like {@link #of}, for the factory of {@link dev.pando.RaftOptions#machineInDirectory}. Each instance gets a
      * temporary directory. Files and fields are not compared, so add {@link #queries} that show the state.
      *
@@ -161,6 +172,15 @@ public final class MachineSimulation<C, R> {
         }
         return new MachineSimulation<>(
                 type, factory, commands, queries, options, firstSeed, seeds, old -> old.release(newType, newFactory));
+    }
+
+    /**
+     * Like {@link #upgradeTo(MachineType, Supplier)}, for a type with its factory, such as that of a service.
+     *
+     * @since 0.5
+     */
+    public <D, S> MachineSimulation<C, R> upgradeTo(RegisteredMachine<D, S> newMachine) {
+        return upgradeTo(newMachine.type(), newMachine.factory());
     }
 
     /**

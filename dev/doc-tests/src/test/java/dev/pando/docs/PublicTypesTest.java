@@ -19,6 +19,7 @@ final class PublicTypesTest {
             "pando-raft/src/main/java/dev/pando/json",
             "pando-recipes/src/main/java/dev/pando/recipes",
             "pando-rocksdb/src/main/java/dev/pando/rocksdb",
+            "pando-service/src/main/java/dev/pando/service",
             "pando-http/src/main/java/dev/pando/http",
             "pando-micrometer/src/main/java/dev/pando/micrometer",
             "pando-testkit/src/main/java/dev/pando/testkit");

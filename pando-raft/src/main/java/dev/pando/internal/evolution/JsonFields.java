@@ -1,6 +1,7 @@
 package dev.pando.internal.evolution;
 
 import static dev.pando.internal.format.Checksums.extend;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Adds the values of one JSON result to the {@link FieldSums}, and computes a checksum of the whole. Neither depends on
@@ -27,6 +28,9 @@ final class JsonFields {
     private static final long MAP_KEYS = 7;
     private static final long AS_DOUBLE = 8;
     private static final long AS_DIGITS = 9;
+
+    /** The checksum of the name of a string at the top level that members do not compare. */
+    private static final long UNCOMPARED = new JsonText("\"@uncompared\"".getBytes(UTF_8)).readString();
 
     private final EncodedResult result;
     private final JsonText text;
@@ -98,6 +102,10 @@ final class JsonFields {
             }
             long name = hasFloatKeys ? readFloatKey() : text.readString();
             text.expect(':');
+            if (depth == 0 && !isMap && name == UNCOMPARED && text.peekToken() == '"') {
+                text.readString();
+                continue;
+            }
             long value = addValue(extend(path, isMap ? MAP_VALUE : name), extend(place, name), depth + 1);
             names += name;
             checksum += extend(name, value);

@@ -1,0 +1,137 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.lang.reflect.Modifier;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The commands, queries and errors of a service, by name and by class. Only these are ever decoded. Immutable. */
+final class Declarations {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
+
+    private final String service;
+    private final ObjectMapper mapper;
+    private final Map<String, Declared> byName = new LinkedHashMap<>();
+    private final Map<Class<?>, Declared> byClass = new HashMap<>();
+
+    /** A command, a query or an error. */
+    interface Declared {
+        String name();
+
+        Class<?> type();
+    }
+
+    Declarations(String service, ObjectMapper mapper) {
+        this.service = Objects.requireNonNull(service, "name");
+        this.mapper = mapper;
+    }
+
+    String service() {
+        return service;
+    }
+
+    /** @param kind {@link Command} or {@link Query} */
+    Declarations withRequest(String name, Class<?> type, Class<?> kind) {
+        return adding(name, type, () -> RequestType.of(name, type, kind, mapper));
+    }
+
+    Declarations withError(String name, Class<? extends RuntimeException> type) {
+        return adding(name, type, () -> new ErrorType(name, type, mapper));
+    }
+
+    private Declarations adding(String name, Class<?> type, Supplier<Declared> declaration) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(type, "type");
+        try {
+            requireNew(name, type);
+            return replacing(declaration.get());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "Service '" + service + "' cannot declare " + type.getName() + " as '" + name + "'. "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    private void requireNew(String name, Class<?> type) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "A name must have 1 to 100 ASCII letters, digits, dots, hyphens and underscores.");
+        }
+        Declared earlier = byName.containsKey(name) ? byName.get(name) : byClass.get(type);
+        if (earlier != null) {
+            throw new IllegalArgumentException(
+                    "It already declares the " + earlier + ". Use each name and each class once.");
+        }
+        if (Modifier.isAbstract(type.getModifiers())) {
+            throw new IllegalArgumentException("The type is abstract. Declare each of its subclasses instead.");
+        }
+    }
+
+    Declarations replacing(Declared declared) {
+        Declarations copy = new Declarations(service, mapper);
+        copy.byName.putAll(byName);
+        copy.byName.put(declared.name(), declared);
+        copy.byClass.putAll(byClass);
+        copy.byClass.put(declared.type(), declared);
+        return copy;
+    }
+
+    @Nullable Declared named(String name) {
+        return byName.get(name);
+    }
+
+    List<RequestType> requests() {
+        return byName.values().stream()
+                .filter(RequestType.class::isInstance)
+                .map(RequestType.class::cast)
+                .toList();
+    }
+
+    int highestVersion() {
+        return requests().stream().mapToInt(RequestType::highestVersion).max().orElse(0);
+    }
+
+    /** @throws IllegalArgumentException if the class is not declared */
+    RequestType request(Class<?> type) {
+        if (byClass.get(type) instanceof RequestType request) {
+            return request;
+        }
+        throw new IllegalArgumentException("Service '" + service + "' does not declare " + type.getName()
+                + ". Declare it with command() or query(), and use the copy of the service that the method returns.");
+    }
+
+    /**
+     * Finds the request whose name a caller has sent.
+     *
+     * @param kind {@link Command} or {@link Query}
+     */
+    RequestType request(String name, Class<?> kind) {
+        if (byName.get(name) instanceof RequestType request && kind.isAssignableFrom(request.type())) {
+            return request;
+        }
+        if (!NAME.matcher(name).matches()) {
+            throw Frames.malformed();
+        }
+        throw new IllegalArgumentException("Service '" + service + "' has no "
+                + kind.getSimpleName().toLowerCase(Locale.ROOT) + " '" + name
+                + "' on this member. Upgrade the members to a release that declares it.");
+    }
+
+    /** Returns the declaration of an exception's class or of its nearest superclass, or null if there is none. */
+    @Nullable ErrorType errorOf(RuntimeException thrown) {
+        for (Class<?> type = thrown.getClass(); type != null; type = type.getSuperclass()) {
+            if (byClass.get(type) instanceof ErrorType error) {
+                return error;
+            }
+        }
+        return null;
+    }
+}

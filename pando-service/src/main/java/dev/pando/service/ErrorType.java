@@ -1,0 +1,90 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.RaftException;
+import dev.pando.service.values.JsonType;
+import dev.pando.service.values.Property;
+import dev.pando.service.values.Types;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A declared exception class. An error travels as its message and its fields, and the caller receives a new exception.
+ * As in Java serialization, the class's own constructors do not run, so it needs no particular one. Immutable.
+ */
+final class ErrorType implements Declarations.Declared {
+    private final String name;
+    private final Class<? extends RuntimeException> type;
+    private final Map<String, Part> parts = new LinkedHashMap<>();
+
+    /** Creates an instance of the class from a message. */
+    private final Constructor<?> constructor;
+
+    private record Part(Property property, JsonType json) {}
+
+    ErrorType(String name, Class<? extends RuntimeException> type, ObjectMapper mapper) {
+        if (Types.isOfJdk(type) || RaftException.class.isAssignableFrom(type)) {
+            throw new IllegalArgumentException(
+                    "A bug could throw that exception too, after it has changed the state. Declare a class of your own.");
+        }
+        this.name = name;
+        this.type = type;
+        this.constructor = constructorFromMessage(type);
+        for (Property property : Property.allOf(mapper.constructType(type))) {
+            parts.put(property.name(), new Part(property, JsonType.of(property.type(), mapper)));
+        }
+    }
+
+    /** Uses the JDK's factory for serialization libraries, by reflection because javac always warns about it. */
+    private static Constructor<?> constructorFromMessage(Class<?> type) {
+        try {
+            Class<?> factories = Class.forName("sun.reflect.ReflectionFactory");
+            Object factory = factories.getMethod("getReflectionFactory").invoke(null);
+            Method derive = factories.getMethod("newConstructorForSerialization", Class.class, Constructor.class);
+            return (Constructor<?>) derive.invoke(factory, type, RuntimeException.class.getConstructor(String.class));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Declared errors need the JDK's module jdk.unsupported.", e);
+        }
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public Class<?> type() {
+        return type;
+    }
+
+    /** Returns the type of a field, or null if this release has no such field. */
+    @Nullable JsonType typeOf(String field) {
+        Part part = parts.get(field);
+        return part == null ? null : part.json();
+    }
+
+    /** Copies the fields, because they may refer to the state. */
+    Outcome.Failure toOutcome(RuntimeException error) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        parts.forEach((field, part) ->
+                fields.put(field, part.json().copy(part.property().read(error))));
+        return new Outcome.Failure(name, fields, error.getMessage());
+    }
+
+    RuntimeException toException(Outcome.Failure failure) {
+        RuntimeException error = type.cast(Unchecked.call(() -> constructor.newInstance(failure.message())));
+        parts.forEach((field, part) -> {
+            Object value = failure.fields().get(field);
+            part.property().write(error, value == null ? part.property().absentValue() : value);
+        });
+        return error;
+    }
+
+    @Override
+    public String toString() {
+        return "error '" + name + "' (" + type.getSimpleName() + ")";
+    }
+}

@@ -1,0 +1,189 @@
+package dev.pando.service;
+
+import dev.pando.CommandContext;
+import dev.pando.CommandRejectedException;
+import dev.pando.MachineHaltedException;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.RegisteredMachine;
+import dev.pando.StateMachine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The implementation of a {@link Service}: where it keeps its state, and a handler for each command and query.
+ * Immutable: each method that adds a handler returns a copy.
+ *
+ * <p>Every member runs the handlers of commands, one at a time and in the same order. Such a handler must depend only
+ * on the state, the command and the {@link CommandContext}. It may throw a {@linkplain Service#error declared error} or
+ * a {@link CommandRejectedException}. Any other exception {@linkplain MachineHaltedException halts} the service. A
+ * query's handler must not change the state, and whatever it throws fails only that query.
+ *
+ * @param <W> the state as the handlers of commands receive it
+ * @param <V> the state as the handlers of queries receive it; on the heap, the same type
+ * @apiNote Application API.
+ * @since 0.5
+ */
+public final class Handlers<W, V> {
+    private final Service service;
+    private final Placement<W, V> placement;
+    private final Map<Class<?>, ContextHandler<W, Object, ?>> commands;
+    private final Map<Class<?>, Handler<V, Object, ?>> queries;
+    private final @Nullable Deadlines<W, V> deadlines;
+
+    /** Handles a command or a query. */
+    @FunctionalInterface
+    public interface Handler<S, M, R extends @Nullable Object> {
+        R handle(S state, M request) throws Exception;
+    }
+
+    /** Handles a command that needs replicated time, random numbers or the active version. */
+    @FunctionalInterface
+    public interface ContextHandler<S, C, R extends @Nullable Object> {
+        R handle(S state, C command, CommandContext context) throws Exception;
+    }
+
+    /** Like {@link Handler}, without a result. */
+    @FunctionalInterface
+    public interface VoidHandler<S, C> {
+        void handle(S state, C command) throws Exception;
+    }
+
+    /** Like {@link ContextHandler}, without a result. */
+    @FunctionalInterface
+    public interface VoidContextHandler<S, C> {
+        void handle(S state, C command, CommandContext context) throws Exception;
+    }
+
+    /** Registers the state machine that keeps the state on the heap, or the one that keeps it in a store. */
+    interface Placement<W, V> {
+        RaftOptions register(RaftOptions options, Handlers<W, V> handlers);
+    }
+
+    record Deadlines<W, V>(Store.Work<V, Long> nextMs, VoidHandler<W, CommandContext> handler) {}
+
+    Handlers(Service service, Placement<W, V> placement) {
+        this(service, placement, Map.of(), Map.of(), null);
+    }
+
+    private Handlers(
+            Service service,
+            Placement<W, V> placement,
+            Map<Class<?>, ContextHandler<W, Object, ?>> commands,
+            Map<Class<?>, Handler<V, Object, ?>> queries,
+            @Nullable Deadlines<W, V> deadlines) {
+        this.service = service;
+        this.placement = placement;
+        this.commands = commands;
+        this.queries = queries;
+        this.deadlines = deadlines;
+    }
+
+    public Service service() {
+        return service;
+    }
+
+    /** @throws IllegalArgumentException if the command is not declared, or already has a handler */
+    public <C extends Command<R>, R extends @Nullable Object> Handlers<W, V> onCommand(
+            Class<C> type, Handler<W, C, R> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return withCommand(type, (state, command, context) -> handler.handle(state, type.cast(command)));
+    }
+
+    public <C extends Command<R>, R extends @Nullable Object> Handlers<W, V> onCommand(
+            Class<C> type, ContextHandler<W, C, R> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return withCommand(type, (state, command, context) -> handler.handle(state, type.cast(command), context));
+    }
+
+    public <C extends Command<Void>> Handlers<W, V> onVoidCommand(Class<C> type, VoidHandler<W, C> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return onVoidCommand(type, (state, command, context) -> handler.handle(state, command));
+    }
+
+    public <C extends Command<Void>> Handlers<W, V> onVoidCommand(Class<C> type, VoidContextHandler<W, C> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return withCommand(type, (state, command, context) -> {
+            handler.handle(state, type.cast(command), context);
+            return null;
+        });
+    }
+
+    private Handlers<W, V> withCommand(Class<?> type, ContextHandler<W, Object, @Nullable Object> handler) {
+        return new Handlers<>(service, placement, adding(commands, type, handler), queries, deadlines);
+    }
+
+    /** @throws IllegalArgumentException if the query is not declared, or already has a handler */
+    public <Q extends Query<R>, R extends @Nullable Object> Handlers<W, V> onQuery(
+            Class<Q> type, Handler<V, Q, R> handler) {
+        Objects.requireNonNull(handler, "handler");
+        Handler<V, Object, R> untyped = (state, query) -> handler.handle(state, type.cast(query));
+        return new Handlers<>(service, placement, commands, adding(queries, type, untyped), deadlines);
+    }
+
+    private <H> Map<Class<?>, H> adding(Map<Class<?>, H> handlers, Class<?> type, H handler) {
+        RequestType declared = service.declarations().request(type);
+        if (handlers.containsKey(type)) {
+            throw new IllegalArgumentException("The " + declared + " already has a handler.");
+        }
+        Map<Class<?>, H> more = new HashMap<>(handlers);
+        more.put(type, handler);
+        return more;
+    }
+
+    /**
+     * Lets the service act at a later {@linkplain CommandContext#timeMs replicated time}, for example to end a hold.
+     *
+     * @param nextMs returns the earliest deadline in the state, or {@link StateMachine#NO_DEADLINE}. It runs after each
+     *     command, so it must be fast
+     * @param handler handles and removes the deadlines up to {@code context.timeMs()}. Any exception halts the service
+     */
+    public Handlers<W, V> onDeadline(Store.Work<V, Long> nextMs, VoidHandler<W, CommandContext> handler) {
+        Objects.requireNonNull(nextMs, "nextMs");
+        Objects.requireNonNull(handler, "handler");
+        if (deadlines != null) {
+            throw new IllegalArgumentException("Service '" + service.name() + "' already has a handler for deadlines."
+                    + " Handle all kinds of deadlines in that one.");
+        }
+        return new Handlers<>(service, placement, commands, queries, new Deadlines<>(nextMs, handler));
+    }
+
+    /**
+     * Returns a copy of the options with which a member runs this service.
+     *
+     * @throws IllegalStateException if a declared command or query has no handler
+     */
+    public RaftOptions register(RaftOptions options) {
+        List<String> missing = service.declarations().requests().stream()
+                .filter(request -> !commands.containsKey(request.type()) && !queries.containsKey(request.type()))
+                .map(RequestType::toString)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException("Service '" + service.name() + "' has no handler for "
+                    + String.join(", ", missing) + ". Add each with onCommand() or onQuery().");
+        }
+        return placement.register(Objects.requireNonNull(options, "options"), this);
+    }
+
+    /** Returns the state machine that {@link #register} adds, for the testkit's {@code MachineSimulation.of}. */
+    @SuppressWarnings("unchecked") // the only registered state machine is this service's
+    public RegisteredMachine<Command<?>, ?> machine() {
+        return (RegisteredMachine<Command<?>, ?>)
+                register(Raft.options()).machines().get(0);
+    }
+
+    ContextHandler<W, Object, ?> ofCommand(RequestType command) {
+        return Objects.requireNonNull(commands.get(command.type()));
+    }
+
+    Handler<V, Object, ?> ofQuery(RequestType query) {
+        return Objects.requireNonNull(queries.get(query.type()));
+    }
+
+    @Nullable Deadlines<W, V> deadlines() {
+        return deadlines;
+    }
+}

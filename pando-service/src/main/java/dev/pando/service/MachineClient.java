@@ -1,0 +1,197 @@
+package dev.pando.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.Consistency;
+import dev.pando.Machine;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.Queries;
+import dev.pando.service.keys.RequestKey;
+import dev.pando.service.values.Fingerprint;
+import dev.pando.service.values.Nulls;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Calls a service through the handle of its state machine, and turns outcomes into results and errors. Immutable. */
+final class MachineClient implements ServiceClient {
+    private final Service service;
+    private final Machine<Command<?>, Outcome> machine;
+    private final Queries<Query<?>, EncodedOutcome> queries;
+    private final @Nullable Key key;
+
+    /** @param request what identifies the command; null if its components do */
+    private record Key(UUID id, @Nullable String request) {}
+
+    MachineClient(Service service, Machine<Command<?>, Outcome> machine) {
+        this(service, machine, null);
+    }
+
+    private MachineClient(Service service, Machine<Command<?>, Outcome> machine, @Nullable Key key) {
+        this.service = service;
+        this.machine = machine;
+        this.queries = machine.queries(service.queries());
+        this.key = key;
+    }
+
+    @Override
+    public ServiceClient withKey(String text) {
+        return new MachineClient(service, machine, new Key(RequestKey.idOf(text), null));
+    }
+
+    @Override
+    public ServiceClient withKey(String text, String request) {
+        Objects.requireNonNull(request, "request");
+        return new MachineClient(service, machine, new Key(RequestKey.idOf(text), request));
+    }
+
+    @Override
+    public <R extends @Nullable Object> R submit(Command<R> command) {
+        return resultOf(command, machine.submit(prepare(command)));
+    }
+
+    @Override
+    public <R extends @Nullable Object> R submit(Command<R> command, Duration timeout) {
+        return resultOf(command, machine.submit(prepare(command), timeout));
+    }
+
+    @Override
+    public <R extends @Nullable Object> CompletableFuture<R> submitAsync(Command<R> command) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        Futures.continueWith(
+                result,
+                () -> machine.submitAsync(prepare(command)),
+                outcome -> result.complete(resultOf(command, outcome)));
+        return result;
+    }
+
+    private Command<?> prepare(Command<?> command) {
+        RequestType type = check(command);
+        if (key == null) {
+            return command;
+        }
+        String request = key.request();
+        long content = request == null ? Fingerprint.ofValue(type.body(), command) : Fingerprint.ofText(request);
+        long fingerprint = Fingerprint.combine(Fingerprint.ofText(type.name()), content);
+        return new CommandCodec.Keyed(new RequestKey(key.id(), fingerprint, service.keyLimits()), command);
+    }
+
+    private RequestType check(Object request) {
+        RequestType type = service.declarations()
+                .request(Objects.requireNonNull(request, "request").getClass());
+        Nulls.check(request);
+        return type;
+    }
+
+    private <R extends @Nullable Object> Query<R> checked(Query<R> query) {
+        check(query);
+        return query;
+    }
+
+    @Override
+    public <R extends @Nullable Object> R read(Query<R> query, Consistency consistency) {
+        return resultOf(query, queries.read(checked(query), consistency));
+    }
+
+    @Override
+    public <R extends @Nullable Object> R read(Query<R> query, Consistency consistency, Duration timeout) {
+        return resultOf(query, queries.read(checked(query), consistency, timeout));
+    }
+
+    @Override
+    public <R extends @Nullable Object> CompletableFuture<R> readAsync(Query<R> query, Consistency consistency) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        Futures.continueWith(
+                result,
+                () -> queries.readAsync(checked(query), consistency),
+                outcome -> result.complete(resultOf(query, outcome)));
+        return result;
+    }
+
+    @Override
+    public <R> Optional<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        return newWait(query, condition, timeout).block();
+    }
+
+    @Override
+    public <R> CompletableFuture<Optional<R>> awaitAsync(
+            Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        try {
+            return newWait(query, condition, timeout).start();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private <R> Wait<R> newWait(Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        Objects.requireNonNull(condition, "condition");
+        Objects.requireNonNull(timeout, "timeout");
+        return new Wait<>(queries, checked(query), timeout, outcome -> Optional.ofNullable(resultOf(query, outcome))
+                .filter(condition));
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"}) // the handler has returned an R, which may be a nullable type
+    private <R extends @Nullable Object> R resultOf(Command<R> command, Outcome outcome) {
+        return (R) valueOf(command, outcome);
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"}) // the handler has returned an R, which may be a nullable type
+    private <R extends @Nullable Object> R resultOf(Query<R> query, EncodedOutcome outcome) {
+        return (R) valueOf(query, outcome.decode());
+    }
+
+    private @Nullable Object valueOf(Object request, Outcome outcome) {
+        if (outcome instanceof Outcome.Duplicate duplicate) {
+            return valueOf(request, firstOf(duplicate));
+        }
+        if (outcome instanceof Outcome.Failure failure) {
+            throw exceptionOf(failure);
+        }
+        Outcome.Result result = (Outcome.Result) outcome;
+        if (result.frozen == null) {
+            return result.value;
+        }
+        try {
+            return service.declarations().request(request.getClass()).result().decode(result.frozen);
+        } catch (IllegalArgumentException e) {
+            throw undecodable(e);
+        }
+    }
+
+    private Outcome firstOf(Outcome.Duplicate duplicate) {
+        String first = duplicate.first();
+        if (first == null) {
+            throw new OutcomeUnknownException("The command with this request key was already applied, but the member"
+                    + " lacked the memory to keep its result. Do not retry it; query the state instead. To keep all"
+                    + " results, give the members more heap, or lower the limits of Service.keepKeys().");
+        }
+        try {
+            return service.type().results().decode(first.getBytes(UTF_8));
+        } catch (IllegalArgumentException e) {
+            throw undecodable(e);
+        }
+    }
+
+    private static OutcomeUnknownException undecodable(IllegalArgumentException cause) {
+        return new OutcomeUnknownException(
+                "The command was applied, but its result cannot be decoded. " + cause.getMessage(), cause);
+    }
+
+    private RuntimeException exceptionOf(Outcome.Failure failure) {
+        if (service.declarations().named(failure.name()) instanceof ErrorType error) {
+            return error.toException(failure);
+        }
+        return new CommandRejectedException("Service '" + service.name() + "' responded with the error '"
+                + failure.name() + "', which this caller does not declare: " + failure.message());
+    }
+
+    @Override
+    public String toString() {
+        return "client of " + service;
+    }
+}

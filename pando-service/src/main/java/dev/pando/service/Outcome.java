@@ -1,0 +1,63 @@
+package dev.pando.service;
+
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What a service's state machine returns for a command or a query. {@link OutcomeJson} encodes it. */
+sealed interface Outcome {
+    /** What a handler has returned. */
+    final class Result implements Outcome {
+        /** The declared name of the request. */
+        final String name;
+
+        final @Nullable Object value;
+
+        /**
+         * The JSON of a value that later commands might change, or else null. A caller on the member decodes its own
+         * copy from it. The field is transient, so that the testkit does not compare it.
+         */
+        final transient byte @Nullable [] frozen;
+
+        Result(String name, @Nullable Object value, byte @Nullable [] frozen) {
+            this.name = name;
+            this.value = value;
+            this.frozen = frozen;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Result result
+                    && name.equals(result.name)
+                    && Objects.deepEquals(value, result.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return name.hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return String.valueOf(value);
+        }
+    }
+
+    /** A declared error that a handler has thrown. */
+    record Failure(
+            String name,
+            Map<String, @Nullable Object> fields,
+            @Nullable String message) implements Outcome {
+        @Override
+        public String toString() {
+            return "error " + name + " " + fields + " (" + message + ")";
+        }
+    }
+
+    /**
+     * The response to a command whose key was already used.
+     *
+     * @param first the JSON of the first outcome; null if this member has not kept it
+     */
+    record Duplicate(@Nullable String first) implements Outcome {}
+}

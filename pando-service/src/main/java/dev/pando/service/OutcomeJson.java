@@ -1,0 +1,145 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import dev.pando.Codec;
+import dev.pando.json.JsonCodec;
+import dev.pando.service.values.JsonType;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes an {@link Outcome} as a JSON object, which members compare like any result of a {@link JsonCodec}.
+ *
+ * <pre>{@code
+ * {"type":"place","value":{"id":7}}
+ * {"type":"out-of-stock","value":{"left":1},"@uncompared":"Only 1 is left."}
+ * {"type":"@duplicate","value":null,"@uncompared":"{\"type\":\"place\",\"value\":{\"id\":7}}"}
+ * }</pre>
+ *
+ * <p>Two parts may differ between correct members, and are not compared. The message of an error may depend on the
+ * locale or the release. The first outcome of a duplicate has the fields of the release that stored it.
+ */
+final class OutcomeJson {
+    private static final String TYPE = "type";
+    private static final String VALUE = "value";
+    private static final String UNCOMPARED = "@uncompared";
+    private static final String DUPLICATE = "@duplicate";
+
+    private final Declarations declarations;
+
+    private OutcomeJson(Declarations declarations) {
+        this.declarations = declarations;
+    }
+
+    static Codec<Outcome> codec(Declarations declarations) {
+        OutcomeJson format = new OutcomeJson(declarations);
+        SimpleModule module = new SimpleModule();
+        module.addSerializer(Outcome.class, new JsonSerializer<Outcome>() {
+            @Override
+            public void serialize(Outcome outcome, JsonGenerator out, SerializerProvider unused) throws IOException {
+                format.write(outcome, out);
+            }
+        });
+        module.addDeserializer(Outcome.class, new JsonDeserializer<Outcome>() {
+            @Override
+            public Outcome deserialize(JsonParser in, DeserializationContext unused) throws IOException {
+                return format.read(in);
+            }
+        });
+        return JsonCodec.of(Outcome.class, JsonType.newMapper().registerModule(module));
+    }
+
+    private void write(Outcome outcome, JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        if (outcome instanceof Outcome.Result result) {
+            writeType(result.name, out);
+            RequestType request = (RequestType) Objects.requireNonNull(declarations.named(result.name));
+            request.result().write(result.value, out);
+        } else if (outcome instanceof Outcome.Failure failure) {
+            writeType(failure.name(), out);
+            writeFields(failure, out);
+            writeUncompared(failure.message(), out);
+        } else if (outcome instanceof Outcome.Duplicate duplicate) {
+            writeType(DUPLICATE, out);
+            out.writeNull();
+            writeUncompared(duplicate.first(), out);
+        }
+        out.writeEndObject();
+    }
+
+    private static void writeType(String name, JsonGenerator out) throws IOException {
+        out.writeStringField(TYPE, name);
+        out.writeFieldName(VALUE);
+    }
+
+    private void writeFields(Outcome.Failure failure, JsonGenerator out) throws IOException {
+        ErrorType error = (ErrorType) Objects.requireNonNull(declarations.named(failure.name()));
+        out.writeStartObject();
+        for (String field : failure.fields().keySet()) {
+            out.writeFieldName(field);
+            Objects.requireNonNull(error.typeOf(field)).write(failure.fields().get(field), out);
+        }
+        out.writeEndObject();
+    }
+
+    private static void writeUncompared(@Nullable String text, JsonGenerator out) throws IOException {
+        if (text != null) {
+            out.writeStringField(UNCOMPARED, text);
+        }
+    }
+
+    private Outcome read(JsonParser in) throws IOException {
+        moveToValueOf(TYPE, in);
+        String name = in.getText();
+        moveToValueOf(VALUE, in);
+        if (name.equals(DUPLICATE)) {
+            return new Outcome.Duplicate(readUncompared(in));
+        }
+        Declarations.Declared declared = declarations.named(name);
+        if (declared instanceof RequestType request) {
+            return new Outcome.Result(name, request.result().read(in), null);
+        }
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        if (declared instanceof ErrorType error) {
+            readFields(error, in, fields);
+        } else {
+            in.skipChildren(); // an error that only the member's release declares
+        }
+        return new Outcome.Failure(name, fields, readUncompared(in));
+    }
+
+    private static void moveToValueOf(String expected, JsonParser in) throws IOException {
+        String found = in.nextFieldName();
+        if (!expected.equals(found)) {
+            throw new IOException("The outcome lacks its property '" + expected + "'.");
+        }
+        in.nextToken();
+    }
+
+    private static void readFields(ErrorType error, JsonParser in, Map<String, @Nullable Object> fields)
+            throws IOException {
+        for (String field = in.nextFieldName(); field != null; field = in.nextFieldName()) {
+            in.nextToken();
+            JsonType type = error.typeOf(field);
+            if (type == null) {
+                in.skipChildren();
+            } else {
+                fields.put(field, type.read(in));
+            }
+        }
+    }
+
+    private static @Nullable String readUncompared(JsonParser in) throws IOException {
+        String name = in.nextFieldName();
+        return UNCOMPARED.equals(name) ? in.nextTextValue() : null;
+    }
+}

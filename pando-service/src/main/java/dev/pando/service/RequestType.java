@@ -1,0 +1,86 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.AccessRole;
+import dev.pando.service.values.JsonType;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A declared command or query. Only a command has a role and features.
+ *
+ * @param role what a remote caller needs; null for the usual role
+ */
+record RequestType(
+        String name,
+        Class<?> type,
+        JsonType body,
+        JsonType result,
+        @Nullable AccessRole role,
+        List<Feature> features) implements Declarations.Declared {
+
+    /** What a version has added to a command, which may be the command itself. */
+    record Feature(int version, Predicate<Object> isUsedBy) {}
+
+    /** @param kind {@link Command} or {@link Query} */
+    static RequestType of(String name, Class<?> type, Class<?> kind, ObjectMapper mapper) {
+        if (Command.class.isAssignableFrom(type) && Query.class.isAssignableFrom(type)) {
+            throw new IllegalArgumentException("The type is both a Command and a Query. Implement only one of them.");
+        }
+        JavaType result = mapper.constructType(type).findSuperType(kind).containedTypeOrUnknown(0);
+        if (result.isJavaLangObject()) {
+            throw new IllegalArgumentException(
+                    "State the type of its result, as in " + kind.getSimpleName() + "<String>.");
+        }
+        return new RequestType(
+                name, type, JsonType.ofRequest(type, mapper), JsonType.of(result, mapper), null, List.of());
+    }
+
+    RequestType withRole(AccessRole required) {
+        return new RequestType(name, type, body, result, required, features);
+    }
+
+    RequestType since(int version, Predicate<Object> isUsedBy) {
+        if (version < 0) {
+            throw new IllegalArgumentException("A version must be 0 or more, but was " + version + ".");
+        }
+        List<Feature> more = new ArrayList<>(features);
+        more.add(new Feature(version, isUsedBy));
+        return new RequestType(name, type, body, result, role, List.copyOf(more));
+    }
+
+    int highestVersion() {
+        return features.stream().mapToInt(Feature::version).max().orElse(0);
+    }
+
+    int requiredVersion(Object command) {
+        int required = 0;
+        for (Feature feature : features) {
+            if (feature.isUsedBy().test(command)) {
+                required = Math.max(required, feature.version());
+            }
+        }
+        return required;
+    }
+
+    /** Decodes the rest of a buffer as a request of this type. */
+    Object decode(ByteBuffer bytes) {
+        byte[] json = new byte[bytes.remaining()];
+        bytes.get(json);
+        Object request = body.decode(json);
+        if (request == null) {
+            throw Frames.malformed();
+        }
+        return request;
+    }
+
+    @Override
+    public String toString() {
+        String kind = Command.class.isAssignableFrom(type) ? "command" : "query";
+        return kind + " '" + name + "' (" + type.getSimpleName() + ")";
+    }
+}

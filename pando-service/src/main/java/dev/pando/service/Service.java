@@ -1,0 +1,228 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.AccessRole;
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineContext;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.NotDoneException;
+import dev.pando.PandoClient;
+import dev.pando.QueryType;
+import dev.pando.QuotaExceededException;
+import dev.pando.RaftOptions;
+import dev.pando.service.keys.KeyLimits;
+import dev.pando.service.snapshot.StateFormat;
+import dev.pando.service.values.JsonType;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Declares the commands, queries and errors of a replicated service. The members and their callers share one
+ * declaration, usually a constant. Immutable: each method that declares something returns a copy.
+ *
+ * <pre>{@code
+ * static final Service SHOP = Service.named("shop")
+ *         .command("place", Place.class)
+ *         .query("stock", Stock.class)
+ *         .error("out-of-stock", OutOfStock.class);
+ *
+ * RaftOptions options = SHOP.onHeap(Shop::new)
+ *         .onCommand(Place.class, Shop::place)
+ *         .onQuery(Stock.class, Shop::stock)
+ *         .register(Raft.options());
+ *
+ * Order order = SHOP.of(member).submit(new Place("tea", 2));
+ * }</pre>
+ *
+ * <p>The log holds the declared names, so you may rename a class, but never change its declared name. A name has 1 to
+ * 100 ASCII letters, digits, dots, hyphens and underscores. The methods throw {@link IllegalArgumentException} for a
+ * repeated name or class, and for a type that cannot be written and read as JSON.
+ *
+ * @apiNote Application API.
+ * @since 0.5
+ */
+public final class Service {
+    private static final String KIND = "service";
+    private static final KeyLimits DEFAULT_KEY_LIMITS = KeyLimits.of(Duration.ofHours(1), 1_000_000);
+
+    private final Declarations declarations;
+    private final KeyLimits keyLimits;
+    private final OptionalInt statedVersion;
+    private final MachineType<Command<?>, Outcome> type;
+    private final QueryType<Query<?>, EncodedOutcome> queries;
+
+    private Service(Declarations declarations, KeyLimits keyLimits, OptionalInt statedVersion) {
+        Codec<Outcome> outcomes = OutcomeJson.codec(declarations);
+        int version = statedVersion.orElse(declarations.highestVersion());
+        this.declarations = declarations;
+        this.keyLimits = keyLimits;
+        this.statedVersion = statedVersion;
+        this.type = new MachineType<>(declarations.service(), new CommandCodec(declarations), outcomes, KIND, version);
+        this.queries = new QueryType<>(new QueryCodec(declarations), EncodedOutcome.codec(outcomes));
+    }
+
+    /** Starts the declaration of a service. The name identifies its state machine in the cluster. */
+    public static Service named(String name) {
+        return named(name, JsonType.newMapper());
+    }
+
+    /**
+     * Like {@link #named(String)}, with your own mapper for commands, queries, results and errors, as Kotlin's classes
+     * need. Configure the mapper in the same way in every process.
+     */
+    public static Service named(String name, ObjectMapper mapper) {
+        Objects.requireNonNull(mapper, "mapper");
+        return new Service(new Declarations(name, mapper), DEFAULT_KEY_LIMITS, OptionalInt.empty());
+    }
+
+    public String name() {
+        return type.name();
+    }
+
+    public Service command(String name, Class<? extends Command<?>> command) {
+        return with(declarations.withRequest(name, command, Command.class));
+    }
+
+    public Service query(String name, Class<? extends Query<?>> query) {
+        return with(declarations.withRequest(name, query, Query.class));
+    }
+
+    /**
+     * Declares an exception class of yours that handlers may throw. The caller receives an exception of that class,
+     * with the same message and fields, but without the cause and any transient fields. An undeclared subclass arrives
+     * as its declared superclass.
+     *
+     * <p>A {@link Store} undoes the changes of a command that throws a declared error. On the heap, the handler must
+     * throw before it changes anything.
+     */
+    public Service error(String name, Class<? extends RuntimeException> error) {
+        return with(declarations.withError(name, error));
+    }
+
+    /**
+     * States the version that added a declared command. Until all members run that version, submitting the command
+     * fails with {@link NotDoneException}.
+     */
+    public <C extends Command<?>> Service since(int version, Class<C> command) {
+        return since(version, command, any -> true);
+    }
+
+    /** Like {@link #since(int, Class)}, for only those commands that use something new, such as an added component. */
+    public <C extends Command<?>> Service since(int version, Class<C> command, Predicate<? super C> usesNewFeature) {
+        Objects.requireNonNull(usesNewFeature, "usesNewFeature");
+        RequestType declared = declarations.request(command);
+        return with(declarations.replacing(declared.since(version, value -> usesNewFeature.test(command.cast(value)))));
+    }
+
+    /**
+     * Sets the {@linkplain MachineType#withVersion version} that this release implements. The default is the highest
+     * one that was passed to {@code since}, or 0. Raise it when you change what a handler does.
+     */
+    public Service version(int version) {
+        return new Service(declarations, keyLimits, OptionalInt.of(version));
+    }
+
+    /** Sets the role that a remote caller needs for a declared command, instead of {@link AccessRole#WRITE}. */
+    public Service requireRole(AccessRole role, Class<? extends Command<?>> command) {
+        Objects.requireNonNull(role, "role");
+        return with(declarations.replacing(declarations.request(command).withRole(role)));
+    }
+
+    /**
+     * Sets how long {@linkplain ServiceClient#withKey request keys} are kept, and how many. The defaults are an hour
+     * and a million. Each command carries its caller's values, so a release may change them without a new version.
+     *
+     * @param time from a second to ten years of {@linkplain CommandContext#timeMs replicated time}
+     * @param maxKeys while this many keys are kept, a command with a new key fails with {@link QuotaExceededException}
+     */
+    public Service keepKeys(Duration time, int maxKeys) {
+        return new Service(declarations, KeyLimits.of(time, maxKeys), statedVersion);
+    }
+
+    private Service with(Declarations changed) {
+        return new Service(changed, keyLimits, statedVersion);
+    }
+
+    /**
+     * Starts an implementation whose state is an object on the heap. A snapshot holds all of its fields that are
+     * neither static nor transient. {@code docs/reference/services.md} lists the types that they may have.
+     *
+     * @param factory returns a new, empty state at each call
+     * @throws IllegalArgumentException if a snapshot cannot hold one of the fields
+     */
+    public <S> Handlers<S, S> onHeap(Supplier<S> factory) {
+        HeapMachine.requireNewInstances(factory);
+        return onHeapWith(factory, StateFormat.ofFields(factory));
+    }
+
+    /** Like {@link #onHeap(Supplier)}, with your own codec for snapshots of the state. */
+    public <S> Handlers<S, S> onHeap(Supplier<S> factory, Codec<S> snapshots) {
+        HeapMachine.requireNewInstances(factory);
+        return onHeapWith(factory, StateFormat.of(Objects.requireNonNull(snapshots, "snapshots")));
+    }
+
+    private <S> Handlers<S, S> onHeapWith(Supplier<S> factory, StateFormat<S> format) {
+        return new Handlers<S, S>(
+                this,
+                (options, handlers) -> options.machine(type, () -> new HeapMachine<>(handlers, factory.get(), format)));
+    }
+
+    /**
+     * Starts an implementation whose state is on disk, as in {@code onStore(RocksStore::new)}.
+     *
+     * @param factory opens the store, like the factory of {@link RaftOptions#machineInDirectory}
+     */
+    public <W, V> Handlers<W, V> onStore(Function<MachineContext, ? extends Store<W, V>> factory) {
+        Objects.requireNonNull(factory, "factory");
+        return new Handlers<W, V>(
+                this,
+                (options, handlers) ->
+                        options.machineInDirectory(type, context -> StoreMachine.open(handlers, factory, context)));
+    }
+
+    /**
+     * Returns a handle that calls this service through a member.
+     *
+     * @throws IllegalArgumentException if the member has not registered this service
+     */
+    public ServiceClient of(Member member) {
+        return new MachineClient(this, member.machine(type));
+    }
+
+    /** Returns a handle that calls this service from outside the cluster. */
+    public ServiceClient of(PandoClient client) {
+        return new MachineClient(this, client.machine(type));
+    }
+
+    /** Returns the type of this service's queries, for the testkit's {@code MachineSimulation.queries}. */
+    public QueryType<Query<?>, ?> queryType() {
+        return queries;
+    }
+
+    QueryType<Query<?>, EncodedOutcome> queries() {
+        return queries;
+    }
+
+    MachineType<Command<?>, Outcome> type() {
+        return type;
+    }
+
+    Declarations declarations() {
+        return declarations;
+    }
+
+    KeyLimits keyLimits() {
+        return keyLimits;
+    }
+
+    @Override
+    public String toString() {
+        return "service " + name();
+    }
+}

@@ -1,0 +1,166 @@
+package dev.pando.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.CommandRejectedException;
+import dev.pando.QueryType;
+import dev.pando.Queryable;
+import dev.pando.QuotaExceededException;
+import dev.pando.StateMachine;
+import dev.pando.service.keys.KeyTable;
+import dev.pando.service.keys.RequestKey;
+import dev.pando.service.keys.UsedKey;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a service: it passes requests to their handlers, and applies a command once per request key. A
+ * subclass keeps the state. Runs on the state machine thread, except for {@link #run}.
+ *
+ * <p>The testkit compares the fields of state machines, so those that hold no state are transient.
+ */
+abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>, Queryable<Query<?>, EncodedOutcome> {
+    private final transient Handlers<W, V> handlers;
+    private final transient Service service;
+
+    ServiceMachine(Handlers<W, V> handlers) {
+        this.handlers = handlers;
+        this.service = handlers.service();
+    }
+
+    /** See {@link Store#update}. */
+    abstract <T> T update(CommandContext context, Store.Work<W, T> work) throws Exception;
+
+    /** See {@link Store#inspect}. */
+    abstract <T> T inspect(Store.Work<V, T> work) throws Exception;
+
+    abstract KeyTable keys();
+
+    @Override
+    public final Outcome apply(CommandContext context, Command<?> command) {
+        if (command instanceof CommandCodec.Keyed keyed) {
+            return applyOnce(context, keyed.key(), keyed.command());
+        }
+        return handle(context, command);
+    }
+
+    private Outcome applyOnce(CommandContext context, RequestKey key, Command<?> command) {
+        UsedKey used = keys().find(key.id());
+        if (used != null) {
+            return duplicateOf(used, key);
+        }
+        if (keys().size() >= key.limits().maxKeys()) {
+            throw new QuotaExceededException("Service '" + service.name() + "' keeps " + keys().size()
+                    + " request keys, and its limit is " + key.limits().maxKeys() + ". Retry when older keys have"
+                    + " expired, or change the limits with Service.keepKeys().");
+        }
+        Outcome outcome = handle(context, command);
+        byte[] encoded = service.type().results().encode(outcome);
+        keys().add(new UsedKey(key.id(), key.fingerprint(), key.limits().expiryAfter(context.timeMs()), encoded));
+        return outcome;
+    }
+
+    private static Outcome duplicateOf(UsedKey used, RequestKey key) {
+        if (used.fingerprint != key.fingerprint()) {
+            throw new CommandRejectedException("The request key was already used for a different command. Use a new"
+                    + " key for each request. If retries differ, as in a timestamp, use withKey(key, request).");
+        }
+        return new Outcome.Duplicate(used.hasOutcome() ? new String(used.outcome, UTF_8) : null);
+    }
+
+    private Outcome handle(CommandContext context, Command<?> command) {
+        RequestType type = service.declarations().request(command.getClass());
+        requireActiveVersion(type, command, context);
+        Store.Work<W, Outcome> work = state -> {
+            Object value = handlers.ofCommand(type).handle(state, command, context);
+            return new Outcome.Result(type.name(), value, type.result().freeze(value));
+        };
+        try {
+            return Unchecked.call(() -> update(context, work));
+        } catch (RuntimeException e) {
+            return failureOf(e);
+        }
+    }
+
+    /**
+     * A leader appends only commands that it can decode whole, and whose version is active. If the log holds a command
+     * too early, an earlier release has therefore applied it. Rejecting it now would lose that change.
+     */
+    private static void requireActiveVersion(RequestType type, Command<?> command, CommandContext context) {
+        int required = type.requiredVersion(command);
+        if (required > 0 && required > context.version()) {
+            throw new IllegalStateException("The " + type + " is declared since version " + required
+                    + ", but the log holds it at version " + context.version() + ". Correct the call of since(). If"
+                    + " only a component is new, pass it a condition that tests for that component.");
+        }
+    }
+
+    /** Returns the outcome of a declared error, and rethrows any other exception. */
+    private Outcome failureOf(RuntimeException thrown) {
+        ErrorType error = service.declarations().errorOf(thrown);
+        if (error == null) {
+            throw thrown;
+        }
+        return error.toOutcome(thrown);
+    }
+
+    @Override
+    public final long nextDeadlineMs() {
+        return Math.min(keys().earliestExpiryMs(), applicationDeadlineMs());
+    }
+
+    private long applicationDeadlineMs() {
+        Handlers.Deadlines<W, V> deadlines = handlers.deadlines();
+        return deadlines == null ? NO_DEADLINE : Unchecked.call(() -> inspect(deadlines.nextMs()));
+    }
+
+    @Override
+    public final void onDeadline(CommandContext context) {
+        keys().expire(context.timeMs());
+        Handlers.Deadlines<W, V> deadlines = handlers.deadlines();
+        if (deadlines == null || applicationDeadlineMs() > context.timeMs()) {
+            return;
+        }
+        Unchecked.call(() -> update(context, state -> {
+            deadlines.handler().handle(state, context);
+            return true;
+        }));
+    }
+
+    @Override
+    public final QueryType<Query<?>, EncodedOutcome> queryType() {
+        return service.queries();
+    }
+
+    @Override
+    public final @Nullable EncodedOutcome read(Query<?> query) {
+        if (query instanceof QueryCodec.Changed changed) {
+            EncodedOutcome outcome = readNow(changed.query());
+            return outcome.checksum() == changed.knownChecksum() ? null : outcome;
+        }
+        return readNow(query);
+    }
+
+    /** Runs a query to its end on this thread. */
+    abstract EncodedOutcome readNow(Query<?> query);
+
+    /** Calls a query's handler, on any thread that may use the given state. */
+    final EncodedOutcome run(Query<?> query, V state) throws Exception {
+        RequestType type = service.declarations().request(query.getClass());
+        Outcome outcome;
+        try {
+            outcome = new Outcome.Result(type.name(), handlers.ofQuery(type).handle(state, query), null);
+        } catch (RuntimeException e) {
+            outcome = failureOf(e);
+        }
+        Codec<Outcome> outcomes = service.type().results();
+        return new EncodedOutcome(outcomes.encode(outcome), outcomes);
+    }
+
+    @Override
+    public final Optional<String> waitKeyOfRead(Query<?> query) {
+        return query.waitKey();
+    }
+}

@@ -1,0 +1,103 @@
+package dev.pando.service;
+
+import dev.pando.CommandContext;
+import dev.pando.ConcurrentQueryable;
+import dev.pando.FileStateMachine;
+import dev.pando.MachineContext;
+import dev.pando.StoreMetrics;
+import dev.pando.service.keys.KeyTable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+
+/** A service whose state and request keys are in a {@link Store}. */
+final class StoreMachine<W, V> extends ServiceMachine<W, V>
+        implements FileStateMachine<Command<?>, Outcome>, ConcurrentQueryable<Query<?>, EncodedOutcome>, AutoCloseable {
+    private final Store<W, V> store;
+    private final StoredKeys keys;
+
+    private StoreMachine(Handlers<W, V> handlers, Store<W, V> store) {
+        super(handlers);
+        this.store = store;
+        this.keys = new StoredKeys(store);
+    }
+
+    static <W, V> StoreMachine<W, V> open(
+            Handlers<W, V> handlers, Function<MachineContext, ? extends Store<W, V>> factory, MachineContext context) {
+        Store<W, V> store =
+                Objects.requireNonNull(factory.apply(context), "The factory returned null instead of a store.");
+        context.closeIfFactoryFails(store);
+        return new StoreMachine<>(handlers, store);
+    }
+
+    @Override
+    <T> T update(CommandContext context, Store.Work<W, T> work) throws Exception {
+        return store.update(context, work);
+    }
+
+    @Override
+    <T> T inspect(Store.Work<V, T> work) throws Exception {
+        return store.inspect(work);
+    }
+
+    @Override
+    KeyTable keys() {
+        return keys;
+    }
+
+    @Override
+    public ConcurrentQueryable.Read<EncodedOutcome> beginRead(Query<?> query) {
+        return store.beginRead(state -> run(query, state));
+    }
+
+    @Override
+    EncodedOutcome readNow(Query<?> query) {
+        return Objects.requireNonNull(ConcurrentQueryable.super.read(query));
+    }
+
+    @Override
+    public void endBatch() {
+        store.endBatch();
+    }
+
+    @Override
+    public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+        return store.checkpoint(empty);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        throw new IOException("The snapshot holds this service's state from the heap, which a store cannot open."
+                + " Keep the service on the heap, and copy its data to a service with another name.");
+    }
+
+    @Override
+    public Optional<Boolean> hasInitialState() {
+        return store.hasInitialState();
+    }
+
+    @Override
+    public Optional<Boolean> mayInterruptQueries() {
+        return store.mayInterruptQueries();
+    }
+
+    @Override
+    public Optional<String> writeStall() {
+        return store.writeStall();
+    }
+
+    @Override
+    public Optional<StoreMetrics> storeMetrics() {
+        return store.storeMetrics();
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,60 @@
+package dev.pando.service.keys;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A caller's key as the log holds it. The caller computes every part, so members of different releases agree on them.
+ *
+ * @param id the first 128 bits of the SHA-256 of the key's UTF-16 text, so that all keys have one size
+ * @param fingerprint identifies the command, to detect that the key is used for another one
+ */
+public record RequestKey(UUID id, long fingerprint, KeyLimits limits) {
+    private static final int MAX_LENGTH = 256;
+    private static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
+
+    public static UUID idOf(@Nullable String key) {
+        if (key == null || key.isBlank()) {
+            throw new IllegalArgumentException(
+                    "The request key is missing. Give each request its own, such as a UUID.");
+        }
+        if (key.length() > MAX_LENGTH) {
+            throw new IllegalArgumentException(
+                    "A request key may have at most " + MAX_LENGTH + " characters, but has " + key.length() + ".");
+        }
+        ByteBuffer text = ByteBuffer.allocate(key.length() * Character.BYTES);
+        text.asCharBuffer().put(key);
+        try {
+            return readId(ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.array())));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JDK has SHA-256.", e);
+        }
+    }
+
+    public byte[] encode() {
+        return ByteBuffer.allocate(BYTES)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .putLong(fingerprint)
+                .putInt(limits.seconds())
+                .putInt(limits.maxKeys())
+                .array();
+    }
+
+    public static RequestKey decode(ByteBuffer bytes) {
+        UUID id = readId(bytes);
+        long fingerprint = bytes.getLong();
+        int seconds = bytes.getInt();
+        int maxKeys = bytes.getInt();
+        return new RequestKey(id, fingerprint, new KeyLimits(seconds, maxKeys));
+    }
+
+    private static UUID readId(ByteBuffer bytes) {
+        long high = bytes.getLong();
+        long low = bytes.getLong();
+        return new UUID(high, low);
+    }
+}

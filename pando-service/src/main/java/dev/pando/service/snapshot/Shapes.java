@@ -1,0 +1,192 @@
+package dev.pando.service.snapshot;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.service.values.JsonType;
+import dev.pando.service.values.Property;
+import dev.pando.service.values.Types;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the {@link Shape} of a state's class and of everything that it can refer to. Not thread-safe. */
+final class Shapes {
+    /** The JDK's mutable classes that Jackson writes whole. */
+    private static final Set<Class<?>> HOLDERS =
+            Set.of(AtomicBoolean.class, AtomicInteger.class, AtomicLong.class, Date.class, StringBuilder.class);
+
+    private static final Set<Class<?>> OPTIONAL_NUMBERS =
+            Set.of(OptionalInt.class, OptionalLong.class, OptionalDouble.class);
+
+    /** A field whose type has changed must fail the restore instead of losing a part of its value. */
+    private final ObjectMapper mapper = JsonType.newMapper().disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+
+    private final Map<JavaType, Shape> known = new HashMap<>();
+
+    Shape ofState(Class<?> state, Supplier<?> factory) {
+        if (Types.isOfJdk(state)) {
+            throw new IllegalArgumentException("Keep it in a field of a class of your own.");
+        }
+        return ofObject(mapper.constructType(state), factory);
+    }
+
+    Shape ofField(Property field) {
+        try {
+            return of(field.type());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("In " + field + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Shape of(JavaType type) {
+        Shape shape = known.get(type);
+        if (shape == null) {
+            shape = build(type);
+            known.put(type, shape);
+        }
+        return shape;
+    }
+
+    private Shape build(JavaType type) {
+        Class<?> raw = type.getRawClass();
+        if (OPTIONAL_NUMBERS.contains(raw)) {
+            return new OptionalNumber(JsonType.of(type, mapper));
+        } else if (Types.isScalar(raw)) {
+            return new Whole(JsonType.of(type, mapper), /* hasIdentity= */ false);
+        } else if (HOLDERS.contains(raw)
+                || (raw.isArray() && raw.getComponentType().isPrimitive())) {
+            return new Whole(JsonType.of(type, mapper), /* hasIdentity= */ true);
+        } else if (raw.isArray()) {
+            return new ObjectArray(raw.getComponentType(), of(type.getContentType()));
+        } else if (raw == Optional.class) {
+            return new OptionalValue(of(type.containedTypeOrUnknown(0)));
+        } else if (Map.class.isAssignableFrom(raw)) {
+            return new ContainerShape(type, List.of(of(type.getKeyType()), of(type.getContentType())));
+        } else if (Collection.class.isAssignableFrom(raw)) {
+            return new ContainerShape(type, List.of(of(type.getContentType())));
+        } else if (Types.isOfJdk(raw)) {
+            throw new IllegalArgumentException(raw.getName() + " is not supported.");
+        } else if (Modifier.isAbstract(raw.getModifiers())) {
+            return ofSealed(type);
+        }
+        return ofObject(type, null);
+    }
+
+    /** Registers the shape before its fields, which may have the same type. */
+    private Shape ofObject(JavaType type, @Nullable Supplier<?> factory) {
+        ObjectShape shape = new ObjectShape(type.getRawClass(), factory);
+        known.put(type, shape);
+        Property.allOf(type).forEach(field -> shape.add(field, ofField(field)));
+        return shape;
+    }
+
+    private Shape ofSealed(JavaType type) {
+        SealedShape shape = new SealedShape();
+        known.put(type, shape);
+        for (Class<?> subclass : SealedShape.casesOf(type.getRawClass())) {
+            shape.add(subclass, of(mapper.getTypeFactory().constructSpecializedType(type, subclass, true)));
+        }
+        return shape;
+    }
+
+    /** A value that Jackson writes. */
+    private record Whole(JsonType type, boolean hasIdentity) implements Shape {
+        @Override
+        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+            if (value instanceof String text) { // the commonest values need no serializer
+                out.json.writeString(text);
+            } else if (value instanceof Long || value instanceof Integer) {
+                out.json.writeNumber(((Number) value).longValue());
+            } else {
+                type.write(value, out.json);
+            }
+        }
+
+        @Override
+        public @Nullable Object read(@Nullable Object initial, GraphReader in) throws IOException {
+            try {
+                return type.read(in.json);
+            } catch (JsonProcessingException e) {
+                throw in.mismatch(e.getOriginalMessage());
+            }
+        }
+    }
+
+    /** An {@code OptionalInt} or the like, in an array because Jackson writes an empty one as null. */
+    private record OptionalNumber(JsonType type) implements Shape {
+        @Override
+        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+            out.json.writeStartArray();
+            type.write(value, out.json);
+            out.json.writeEndArray();
+        }
+
+        @Override
+        public @Nullable Object read(@Nullable Object initial, GraphReader in) throws IOException {
+            in.require(JsonToken.START_ARRAY);
+            in.json.nextToken();
+            Object value = type.read(in.json);
+            in.moveTo(JsonToken.END_ARRAY);
+            return value;
+        }
+    }
+
+    /** An {@code Optional}, as an array of its value or of null. */
+    private record OptionalValue(Shape content) implements Shape {
+        @Override
+        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+            out.json.writeStartArray();
+            out.write(content, ((Optional<?>) value).orElse(null), null);
+            out.json.writeEndArray();
+        }
+
+        @Override
+        public Object read(@Nullable Object initial, GraphReader in) throws IOException {
+            in.require(JsonToken.START_ARRAY);
+            in.json.nextToken();
+            Object value = in.read(content, null);
+            in.moveTo(JsonToken.END_ARRAY);
+            return Optional.ofNullable(value);
+        }
+    }
+
+    private record ObjectArray(Class<?> component, Shape element) implements Shape {
+        @Override
+        public boolean hasIdentity() {
+            return true;
+        }
+
+        @Override
+        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+            out.json.writeStartArray();
+            for (Object item : (Object[]) value) {
+                out.write(element, item, null);
+            }
+            out.json.writeEndArray();
+        }
+
+        @Override
+        public Object read(@Nullable Object initial, GraphReader in) throws IOException {
+            in.require(JsonToken.START_ARRAY);
+            return in.readRest(List.of(element)).toArray((Object[]) Array.newInstance(component, 0));
+        }
+    }
+}

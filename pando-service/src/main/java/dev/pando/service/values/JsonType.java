@@ -1,0 +1,149 @@
+package dev.pando.service.values;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import dev.pando.json.JsonCodec;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Writes and reads the values of one declared type as JSON. Thread-safe. */
+public final class JsonType {
+    private final String name;
+    private final ObjectWriter writer;
+    private final ObjectReader reader;
+    private final boolean isImmutable;
+
+    private JsonType(JavaType declared, ObjectMapper mapper, boolean isRequest) {
+        Type plain = PlainTypes.of(declared);
+        ObjectMapper complete = JsonCodec.mapperFor(plain, mapper);
+        JavaType type = complete.constructType(plain);
+        ObjectReader partial = complete.readerFor(type).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        this.name = type.toCanonical();
+        this.writer = complete.writerFor(type).without(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
+        this.reader = isRequest
+                ? partial.with(
+                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                : partial.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        this.isImmutable = Types.isImmutable(type);
+    }
+
+    /**
+     * Returns the default mapper. It writes fields and not getters, so a derived value such as {@code isEmpty()} stays
+     * out of the log. It keeps the order of a set, so that all members iterate over a command's set alike.
+     */
+    public static ObjectMapper newMapper() {
+        return new ObjectMapper(newFactory())
+                .setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
+                .setVisibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
+                .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+                .setVisibility(PropertyAccessor.SETTER, JsonAutoDetect.Visibility.NONE)
+                .registerModule(
+                        new SimpleModule("pando-ordered-sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class));
+    }
+
+    /** Returns a factory that can read every string and number that it writes, and leaves streams open. */
+    public static JsonFactory newFactory() {
+        StreamReadConstraints unlimited = StreamReadConstraints.builder()
+                .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .build();
+        return JsonFactory.builder()
+                .streamReadConstraints(unlimited)
+                .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW) // it would fail on only some members
+                .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+                .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+                .build();
+    }
+
+    /**
+     * Returns a type that ignores the properties of other releases.
+     *
+     * @throws IllegalArgumentException if the mapper cannot write or read a part of the type
+     */
+    public static JsonType of(JavaType type, ObjectMapper mapper) {
+        return new JsonType(type, mapper, /* isRequest= */ false);
+    }
+
+    /**
+     * Returns the type of a command or query. Ignoring a part of a request would change its effect, so an unknown
+     * property is an error. A record omits its absent components, so that an old member accepts a request that does not
+     * use a new one.
+     */
+    public static JsonType ofRequest(Class<?> type, ObjectMapper mapper) {
+        JavaType request = mapper.constructType(type);
+        ObjectMapper own = mapper.copy();
+        JsonInclude.Value present =
+                JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS);
+        for (Class<?> part : Types.partsOf(request)) {
+            if (part.isRecord()) {
+                own.configOverride(part).setInclude(present);
+            }
+        }
+        return new JsonType(request, own, /* isRequest= */ true);
+    }
+
+    public byte[] encode(@Nullable Object value) {
+        try {
+            return writer.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw encodingFailed(e);
+        }
+    }
+
+    IllegalArgumentException encodingFailed(IOException cause) {
+        return new IllegalArgumentException("Cannot encode " + name + " as JSON: " + cause.getMessage(), cause);
+    }
+
+    public @Nullable Object decode(byte[] json) {
+        try {
+            return reader.readValue(json);
+        } catch (UnrecognizedPropertyException e) {
+            throw new IllegalArgumentException(
+                    e.getReferringClass().getName() + " has no component '" + e.getPropertyName() + "' on this member."
+                            + " If the component is new, upgrade the members. If it was renamed or removed, state the old"
+                            + " name with @JsonProperty or @JsonIgnoreProperties.",
+                    e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("Cannot decode " + name + " from JSON: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the JSON of a value that could change later, or null if the value can be shared as it is. */
+    public byte @Nullable [] freeze(@Nullable Object value) {
+        return isImmutable ? null : encode(value);
+    }
+
+    /** Returns an equal value that shares nothing mutable with the given one. */
+    public @Nullable Object copy(@Nullable Object value) {
+        return isImmutable ? value : decode(encode(value));
+    }
+
+    /** Writes a value as a part of a document. */
+    public void write(@Nullable Object value, JsonGenerator out) throws IOException {
+        writer.writeValue(out, value);
+    }
+
+    /** Reads the value that starts at the current token of a document. */
+    public @Nullable Object read(JsonParser in) throws IOException {
+        return reader.readValue(in);
+    }
+}

@@ -1,0 +1,10 @@
+/** Replicated services whose commands and queries are records. */
+module dev.pando.service {
+    requires static dev.pando.rocksdb;
+    requires static transitive org.jspecify;
+    requires transitive com.fasterxml.jackson.databind;
+    requires transitive dev.pando;
+    requires jdk.unsupported; // to create a declared error, whatever its constructor is
+
+    exports dev.pando.service;
+}
