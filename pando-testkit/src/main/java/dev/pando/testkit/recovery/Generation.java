@@ -63,6 +63,9 @@ final class Generation {
     /** Whether the operator has replaced some member's directory by an earlier copy. */
     boolean hasRolledBack;
 
+    /** Whether restored volumes were started in the wrong order. Members of two histories do not vote for each other. */
+    boolean mayHaveSecondHistory;
+
     /** The index up to which all copies of the cluster's data agree, although its volumes were restored. */
     private long sharedIndex = Long.MAX_VALUE;
 

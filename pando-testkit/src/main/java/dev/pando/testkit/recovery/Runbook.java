@@ -60,7 +60,7 @@ public final class Runbook {
                     return;
                 }
             }
-            repair(failureOf(probe));
+            repair(failureOf(probe), round);
         }
         throw OperatorCheck.A_WAY_OUT.violation("the remedies did not lead to a healthy cluster: " + site.describe());
     }
@@ -87,13 +87,13 @@ public final class Runbook {
                 && site.membersOf(healthy.get(0).generation).size() == size;
     }
 
-    private void repair(@Nullable Throwable clientFailure) {
+    private void repair(@Nullable Throwable clientFailure, int round) {
         Generation kept = clusterToKeep();
         List<Node> members = kept == null ? List.of() : site.membersOf(kept);
         List<Node> working = members.stream()
                 .filter(node -> node.canCommit() || site.canBeElected(node, site.world.nowNanos()))
                 .toList();
-        if (kept == null || kept.isCompromised || working.isEmpty()) {
+        if (kept == null || kept.isCompromised || working.isEmpty() || isSplitByHistory(kept, round)) {
             recover(members);
             return;
         }
@@ -116,6 +116,13 @@ public final class Runbook {
         commands.endHalts(Objects.requireNonNull(best.serving()));
         commands.removeAbsent(best);
         site.nodes(node -> node.serving() == null).forEach(this::remedy);
+    }
+
+    /** Returns whether a majority still elects no leader, long after its volumes were started in the wrong order. */
+    private boolean isSplitByHistory(Generation kept, int round) {
+        return kept.mayHaveSecondHistory
+                && round >= MAX_ROUNDS / 2
+                && site.membersOf(kept).stream().noneMatch(Node::canCommit);
     }
 
     /** Returns whether a predecessor's member runs where the kept cluster does not look, so that the operator must stop it. */

@@ -90,6 +90,7 @@ final class Volumes {
                 snapshots.put(last, Objects.requireNonNull(last.image()));
                 install(snapshots);
                 generation.wentBackTo(kept);
+                generation.mayHaveSecondHistory |= !followsManual;
                 startInOrder(List.copyOf(snapshots.keySet()), last, followsManual);
             }
         });

@@ -46,4 +46,20 @@ final class VolumesTest extends RecoveryScenario {
 
         assertThat(c.quarantinedIn).isNull();
     }
+
+    @Test
+    void runbookRecoversIfTheMajorityNeedsAMemberOfTheOtherHistory() {
+        operator.volumes.restoreAll(c, /* compacts= */ true, /* followsManual= */ false);
+        for (long id = 1; id <= 5; id++) {
+            var unused = c.serving().machine(IdSet.DATA).submitAsync(id);
+        }
+        passSeconds(4);
+        operator.commands.rejoin(a.serving().isLeader() ? a : b);
+        passSeconds(10);
+        assertThat(site.serving()).hasSize(2).noneMatch(Node::canCommit);
+
+        new Runbook(site, operator, new Callers(site, 0, 1, result -> {}), nanos -> passSeconds(1)).follow();
+
+        assertThat(site.serving()).hasSize(3).allMatch(Node::canCommit);
+    }
 }
