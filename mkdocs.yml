@@ -12,9 +12,9 @@ nav:
   - Guide:
       - guide/getting-started.md
       - guide/tutorial.md
+      - guide/services.md
       - guide/concepts.md
       - guide/log.md
-      - guide/services.md
       - guide/state-machines.md
       - guide/application-code.md
       - guide/upgrading-applications.md

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's example as a program, changing only its ports. */
+/** Runs the README's example of the log as a program, changing only its ports. */
 @Tag("slow")
 @Tag("real-clock")
 final class ReadmeTest {
@@ -36,7 +36,7 @@ final class ReadmeTest {
         String example = Documentation.PAGES.stream()
                 .filter(page -> page.name().equals("README.md"))
                 .flatMap(page -> page.snippets().stream())
-                .filter(snippet -> snippet.language().equals("java"))
+                .filter(snippet -> snippet.text().contains("Raft.start("))
                 .findFirst()
                 .orElseThrow()
                 .text()

@@ -254,10 +254,10 @@ public abstract class Scene implements AutoCloseable {
         }
     }
 
-    /** Picks a port like {@link #freePort()}, other than one that was picked and is not bound yet. */
-    static int freePort(int taken) {
+    /** Picks a port like {@link #freePort()}, other than those that were picked and are not bound yet. */
+    static int freePort(Integer... taken) {
         int port = freePort();
-        return port == taken ? freePort(taken) : port;
+        return List.of(taken).contains(port) ? freePort(taken) : port;
     }
 
     @Override

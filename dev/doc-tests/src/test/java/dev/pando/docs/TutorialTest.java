@@ -1,0 +1,123 @@
+package dev.pando.docs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.testkit.Violation;
+import dev.pando.testsupport.ChildJvm;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the tutorial as a reader does: copies its code, makes its edit, and runs its tests and servers. */
+@Tag("slow")
+@Tag("real-clock")
+final class TutorialTest {
+    private static final String CARDS = block("java", "class Cards");
+
+    @TempDir
+    Path project;
+
+    @Test
+    void bothTestsPass() throws Exception {
+        runTest(CARDS, "ClusterTest", "repeatedPaymentIsChargedOnce");
+        runTest(CARDS, "SimulationTest", "survivesFailures");
+    }
+
+    @Test
+    void onlyTheSimulationFindsTheTransientField() throws Exception {
+        String faulty = CARDS.replace("private long receipts;", "private transient long receipts;");
+
+        runTest(faulty, "ClusterTest", "repeatedPaymentIsChargedOnce");
+        assertThatThrownBy(() -> runTest(faulty, "SimulationTest", "survivesFailures"))
+                .cause()
+                .isInstanceOf(Violation.class)
+                .hasMessageContainingAll("IncompleteSnapshot", "Receipt", "seed");
+    }
+
+    @Test
+    void threeServersPrintTheBalanceAndTwoCanRestart() throws Exception {
+        compile(CARDS, "Server");
+        int first = Scene.freePort();
+        int second = Scene.freePort(first);
+        int third = Scene.freePort(first, second);
+        String peers = "localhost:" + first + ",localhost:" + second + ",localhost:" + third;
+
+        runServers(peers, first, second, third);
+        runServers(peers, second, third);
+    }
+
+    private void runServers(String peers, int... ports) throws Exception {
+        List<Process> servers = new ArrayList<>();
+        try {
+            for (int port : ports) {
+                servers.add(startServer(peers, port));
+            }
+            for (Process server : servers) {
+                assertThat(firstLine(server)).isEqualTo(block("text", "").strip());
+            }
+        } finally {
+            servers.forEach(Process::destroyForcibly);
+            for (Process server : servers) {
+                server.waitFor();
+            }
+        }
+    }
+
+    private Process startServer(String peers, int port) throws IOException {
+        String classPath = project + File.pathSeparator + ChildJvm.CLASS_PATH;
+        return new ProcessBuilder(
+                        ChildJvm.JAVA, "-Xmx256m", "-cp", classPath, "Server", peers, "localhost:" + port, "data/" + port)
+                .directory(project.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    private static String firstLine(Process server) throws Exception {
+        return CompletableFuture.supplyAsync(
+                        () -> server.inputReader(UTF_8).lines().findFirst().orElse(""))
+                .get(2, TimeUnit.MINUTES);
+    }
+
+    private void runTest(String cards, String className, String method) throws Exception {
+        compile(cards, className);
+        URL[] classPath = {project.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(classPath, TutorialTest.class.getClassLoader())) {
+            Class<?> test = loader.loadClass(className);
+            test.getMethod(method).invoke(test.getConstructor().newInstance());
+        }
+    }
+
+    /** Compiles one of the page's classes with a version of the service. */
+    private void compile(String cards, String className) throws IOException {
+        Path service = Files.writeString(project.resolve("Cards.java"), cards);
+        Path caller = Files.writeString(project.resolve(className + ".java"), block("java", "class " + className));
+        int exitCode = ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", service.toString(), caller.toString());
+        assertThat(exitCode).as("exit code of compiling %s", className).isZero();
+    }
+
+    /** Returns the page's first block in the language that contains the text. */
+    private static String block(String language, String containing) {
+        return Documentation.PAGES.stream()
+                .filter(page -> page.name().equals("docs/guide/tutorial.md"))
+                .flatMap(page -> page.snippets().stream())
+                .filter(snippet -> snippet.language().equals(language))
+                .map(Snippet::text)
+                .filter(text -> text.contains(containing))
+                .findFirst()
+                .orElseThrow();
+    }
+}
