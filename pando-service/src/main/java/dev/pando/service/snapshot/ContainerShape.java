@@ -169,11 +169,11 @@ final class ContainerShape implements Shape {
         if (container == null || !type.getRawClass().isInstance(container)) {
             throw in.mismatch("the field held another kind of collection (" + kind + ")");
         }
-        List<@Nullable Object> contents = in.readRest(shapes);
-        if (comparatorOf(container) == null) {
-            fill(container, contents);
+        Filling filling = new Filling(container, in.readRest(shapes));
+        if (kind.equals(LIKE_INITIAL)) {
+            in.defer(filling); // a comparator or an overridden method may use other fields
         } else {
-            in.atEnd(() -> fill(container, contents)); // the comparator may use other fields
+            in.fill(List.of(filling));
         }
         return container;
     }
@@ -187,19 +187,5 @@ final class ContainerShape implements Shape {
         }
         Supplier<Object> factory = KINDS.get(kind);
         return factory == null ? null : factory.get();
-    }
-
-    @SuppressWarnings("unchecked") // the contents have the shapes of the container's type arguments
-    private static void fill(Object container, List<@Nullable Object> contents) {
-        if (container instanceof Collection<?> collection) {
-            collection.clear();
-            ((Collection<@Nullable Object>) collection).addAll(contents);
-            return;
-        }
-        Map<@Nullable Object, @Nullable Object> map = (Map<@Nullable Object, @Nullable Object>) container;
-        map.clear();
-        for (int i = 0; i < contents.size(); i += 2) {
-            map.put(contents.get(i), contents.get(i + 1));
-        }
     }
 }

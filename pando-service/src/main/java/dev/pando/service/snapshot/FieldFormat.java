@@ -41,9 +41,7 @@ final class FieldFormat<S> implements StateFormat<S> {
     public S read(InputStream in) throws IOException {
         try (JsonParser parser = json.createParser(in)) {
             parser.nextToken();
-            GraphReader reader = new GraphReader(parser);
-            Object state = reader.read(root, null);
-            reader.finish();
+            Object state = new GraphReader(parser).read(root, null);
             return (S) Objects.requireNonNull(state);
         }
     }

@@ -21,7 +21,10 @@ final class GraphReader {
     /** The initial values that were filled. A constructor may put one object in fields that differ later. */
     private final Set<Object> claimed = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private final List<Runnable> lastSteps = new ArrayList<>();
+    /** For each initial object, the one that another call of the same constructor has put in its place. */
+    final IdentityHashMap<Object, Object> twins = new IdentityHashMap<>();
+
+    private final List<Filling> deferred = new ArrayList<>();
 
     GraphReader(JsonParser json) {
         this.json = json;
@@ -71,13 +74,29 @@ final class GraphReader {
         return isFirst ? initial : null;
     }
 
-    /** Runs a step once all fields are set. */
-    void atEnd(Runnable step) {
-        lastSteps.add(step);
+    /** Fills a container later, when the object whose constructor has created it has all its fields. */
+    void defer(Filling filling) {
+        deferred.add(filling);
     }
 
-    void finish() {
-        lastSteps.forEach(Runnable::run);
+    int deferredCount() {
+        return deferred.size();
+    }
+
+    void fillDeferredFrom(int position) throws IOException {
+        List<Filling> due = deferred.subList(position, deferred.size());
+        fill(due);
+        due.clear();
+    }
+
+    void fill(List<Filling> fillings) throws IOException {
+        Filling.runAll(fillings);
+        for (Filling filling : fillings) {
+            if (filling.size() != filling.expectedSize()) {
+                throw mismatch("a " + filling.container().getClass().getName() + " accepts only " + filling.size()
+                        + " of its " + filling.expectedSize() + " elements");
+            }
+        }
     }
 
     void moveTo(JsonToken expected) throws IOException {

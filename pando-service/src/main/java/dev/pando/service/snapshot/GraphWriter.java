@@ -33,11 +33,11 @@ final class GraphWriter {
         this.json = json;
     }
 
-    void writeField(Property property, Shape shape, Object owner, @Nullable Object initialOwner) throws IOException {
+    void writeField(Property property, Shape shape, Object owner, @Nullable Object initial) throws IOException {
         Property outer = field;
         field = property;
         json.writeFieldName(property.name());
-        write(shape, property.read(owner), initialOwner == null ? null : property.read(initialOwner));
+        write(shape, property.read(owner), initial);
         field = outer;
     }
 

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A record or class of the application, written as a JSON object. A record is restored through its canonical
- * constructor. Any other object is created empty, and its fields are then set.
+ * constructor. Any other object has its fields set. If its owner's constructor has created one, that instance is used,
+ * because a comparator or a transient field may refer to it.
  */
 final class ObjectShape implements Shape {
     private final Class<?> type;
@@ -35,7 +38,13 @@ final class ObjectShape implements Shape {
     /** An instance with the initial values, which is only read; null for a record. */
     private final @Nullable Object empty;
 
-    private record Part(Property field, Shape shape) {}
+    private record Part(Property field, Shape shape) {
+        /** A nested record does not count, because it keeps its own identity if it needs one. */
+        boolean isMutableIn(Object owner) {
+            Object value = shape.hasIdentity() ? field.read(owner) : null;
+            return value != null && !(value instanceof Record) && !shape.isConstant(value);
+        }
+    }
 
     /** @param factory creates an empty instance; null to use the constructor */
     ObjectShape(Class<?> type, @Nullable Supplier<?> factory) {
@@ -92,7 +101,13 @@ final class ObjectShape implements Shape {
 
     @Override
     public boolean hasIdentity() {
-        return !type.isRecord();
+        return true;
+    }
+
+    /** A record's constructor may copy a mutable component, so two copies of such a record would not share it. */
+    @Override
+    public boolean isConstant(Object value) {
+        return type.isRecord() && parts.values().stream().noneMatch(part -> part.isMutableIn(value));
     }
 
     @Override
@@ -101,9 +116,17 @@ final class ObjectShape implements Shape {
             throw out.cannotHold("holds a " + value.getClass().getName() + " instead of its declared " + type.getName()
                     + ". Declare a sealed interface for both.");
         }
+        Object model = isReusable(initial) ? initial : empty;
+        Set<Object> claimed = Collections.newSetFromMap(new IdentityHashMap<>(0));
         out.json.writeStartObject();
         for (Part part : parts.values()) {
-            out.writeField(part.field(), part.shape(), value, empty);
+            Object own =
+                    model != null && part.shape().hasIdentity() ? part.field().read(model) : null;
+            boolean isFirst = !claimed.contains(own); // a restore can fill an initial value only once
+            if (own != null) {
+                claimed.add(own);
+            }
+            out.writeField(part.field(), part.shape(), value, isFirst ? own : null);
         }
         out.json.writeEndObject();
     }
@@ -116,11 +139,26 @@ final class ObjectShape implements Shape {
                     .map(part -> componentOf(part.field(), values))
                     .toArray());
         }
+        Object reused = isReusable(initial) ? in.claim(Objects.requireNonNull(initial)) : null;
+        if (reused != null) {
+            setFields(reused, in);
+            return reused;
+        }
+        int firstDeferred = in.deferredCount();
         Object instance = creator.apply(new Object[0]);
+        setFields(instance, in);
+        in.fillDeferredFrom(firstDeferred);
+        return instance;
+    }
+
+    private boolean isReusable(@Nullable Object initial) {
+        return initial != null && initial.getClass() == type && !type.isRecord();
+    }
+
+    private void setFields(Object instance, GraphReader in) throws IOException {
         Map<String, @Nullable Object> values = readFields(instance, in);
         values.forEach(
                 (name, value) -> Objects.requireNonNull(parts.get(name)).field().write(instance, value));
-        return instance;
     }
 
     private static @Nullable Object componentOf(Property field, Map<String, @Nullable Object> values) {
@@ -139,7 +177,7 @@ final class ObjectShape implements Shape {
                 in.json.skipChildren();
                 unknown = removed.contains(name) ? unknown : name;
             } else {
-                values.put(name, in.read(part.shape(), ownValueOf(part.field(), instance)));
+                values.put(name, in.read(part.shape(), ownValueOf(part, instance, in)));
             }
         }
         if (unknown != null && values.size() < parts.size()) {
@@ -152,11 +190,18 @@ final class ObjectShape implements Shape {
     }
 
     /** Returns a new instance's initial value, unless all instances share it, so that it must not be filled. */
-    private @Nullable Object ownValueOf(Property field, @Nullable Object instance) {
+    private @Nullable Object ownValueOf(Part part, @Nullable Object instance, GraphReader in) {
         if (instance == null || empty == null) {
             return null;
         }
-        Object value = field.read(instance);
-        return value == field.read(empty) ? null : value;
+        Object value = part.field().read(instance);
+        Object twin = part.field().read(in.twins.getOrDefault(instance, empty));
+        if (value == null || twin == null || value == twin) {
+            return null;
+        }
+        if (part.shape() instanceof ObjectShape) {
+            in.twins.put(value, twin);
+        }
+        return value;
     }
 }

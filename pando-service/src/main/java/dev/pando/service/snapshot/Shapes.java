@@ -15,11 +15,9 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,9 +30,6 @@ final class Shapes {
     /** The JDK's mutable classes that Jackson writes whole. */
     private static final Set<Class<?>> HOLDERS =
             Set.of(AtomicBoolean.class, AtomicInteger.class, AtomicLong.class, Date.class, StringBuilder.class);
-
-    private static final Set<Class<?>> OPTIONAL_NUMBERS =
-            Set.of(OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
     /** A field whose type has changed must fail the restore instead of losing a part of its value. */
     private final ObjectMapper mapper = JsonType.newMapper().disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
@@ -67,8 +62,10 @@ final class Shapes {
 
     private Shape build(JavaType type) {
         Class<?> raw = type.getRawClass();
-        if (OPTIONAL_NUMBERS.contains(raw)) {
+        if (Types.isOptionalNumber(raw)) {
             return new OptionalNumber(JsonType.of(type, mapper));
+        } else if (raw == Locale.class) {
+            return new LocaleParts(of(mapper.constructType(String.class)));
         } else if (Types.isScalar(raw)) {
             return new Whole(JsonType.of(type, mapper), /* hasIdentity= */ false);
         } else if (HOLDERS.contains(raw)
@@ -127,6 +124,29 @@ final class Shapes {
             } catch (JsonProcessingException e) {
                 throw in.mismatch(e.getOriginalMessage());
             }
+        }
+    }
+
+    /** A locale as {@code [TAG]}, or as its three parts if it has no exact tag. Jackson's text can lose a part. */
+    private record LocaleParts(Shape text) implements Shape {
+        @Override
+        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+            Locale locale = (Locale) value;
+            String tag = locale.toLanguageTag();
+            String[] parts = Locale.forLanguageTag(tag).equals(locale)
+                    ? new String[] {tag}
+                    : new String[] {locale.getLanguage(), locale.getCountry(), locale.getVariant()};
+            out.json.writeArray(parts, 0, parts.length);
+        }
+
+        @Override
+        @SuppressWarnings("deprecation") // Locale.of needs Java 19
+        public Object read(@Nullable Object initial, GraphReader in) throws IOException {
+            String first = in.readTag();
+            List<@Nullable Object> rest = in.readRest(List.of(text));
+            return rest.isEmpty()
+                    ? Locale.forLanguageTag(first)
+                    : new Locale(first, String.valueOf(rest.get(0)), String.valueOf(rest.get(1)));
         }
     }
 

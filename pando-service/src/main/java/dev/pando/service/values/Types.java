@@ -46,6 +46,10 @@ public final class Types {
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
     }
 
+    public static boolean isOptionalNumber(Class<?> type) {
+        return type == OptionalInt.class || type == OptionalLong.class || type == OptionalDouble.class;
+    }
+
     /** Returns whether a class is an immutable value without parts, such as a number, a string, a time or an enum. */
     public static boolean isScalar(Class<?> type) {
         return !type.isArray()
