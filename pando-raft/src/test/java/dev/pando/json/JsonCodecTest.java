@@ -110,4 +110,24 @@ final class JsonCodecTest {
         byte[] newer = "{\"item\":\"tree\",\"colour\":{\"red\":1},\"count\":3}".getBytes(UTF_8);
         assertThat(JsonCodec.of(Order.class).decode(newer)).isEqualTo(new Order("tree", 3));
     }
+
+    @Test
+    void mapperForAddsWhatIsMissingToACopy() throws IOException {
+        record Due(Optional<LocalDate> day) {}
+        ObjectMapper plain = new ObjectMapper();
+        ObjectMapper complete = JsonCodec.mapperFor(Due.class, plain);
+        Due due = new Due(Optional.of(LocalDate.of(2024, 2, 29)));
+        String json = "{\"day\":\"2024-02-29\"}";
+        assertThat(complete.writeValueAsString(due)).isEqualTo(json);
+        assertThat(complete.readValue(json, Due.class)).isEqualTo(due);
+        assertThat(plain.getRegisteredModuleIds()).isEmpty();
+    }
+
+    @Test
+    void mapperForRejectsAnUnreadablePart() {
+        record Jobs(List<Runnable> all) {}
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> JsonCodec.mapperFor(Jobs.class, new ObjectMapper()))
+                .withMessageContaining("Runnable");
+    }
 }

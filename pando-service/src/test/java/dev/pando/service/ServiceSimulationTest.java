@@ -10,7 +10,9 @@ import dev.pando.testkit.MachineSimulation;
 import dev.pando.testkit.SimulationResult;
 import dev.pando.testkit.Violation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,5 +81,50 @@ final class ServiceSimulationTest {
                         .seeds(1)::run)
                 .isInstanceOf(Violation.class)
                 .hasMessageContainingAll("IncompleteSnapshot", "count=0");
+    }
+
+    record Push(int number) implements Command<List<Integer>> {}
+
+    record Image() implements Query<Optional<byte[]>> {}
+
+    static final class Window {
+        final List<Integer> numbers = new ArrayList<>();
+        Window link;
+
+        List<Integer> push(Push push) {
+            numbers.add(push.number());
+            if (numbers.size() > 3) {
+                numbers.remove(0);
+            }
+            return numbers;
+        }
+    }
+
+    @Test
+    void returningAPartOfTheStateRaisesNoAlarm() {
+        Service service = Service.named("window").command("push", Push.class).query("image", Image.class);
+        Handlers<Window, Window> handlers = service.onHeap(Window::new)
+                .onCommand(Push.class, Window::push)
+                .onQuery(Image.class, (window, image) -> Optional.of(new byte[window.numbers.size()]));
+
+        MachineSimulation.of(handlers.machine(), random -> new Push(random.nextInt(9)))
+                .queries(service.queryType(), random -> new Image())
+                .seeds(1)
+                .run();
+    }
+
+    @Test
+    void cycleInTheStateIsFound() {
+        Handlers<Window, Window> handlers = Service.named("window")
+                .command("next", Next.class)
+                .onHeap(Window::new)
+                .onCommand(Next.class, (window, next) -> {
+                    window.link = window;
+                    return 0L;
+                });
+
+        assertThatThrownBy(MachineSimulation.of(handlers.machine(), random -> new Next())
+                        .seeds(1)::run)
+                .hasStackTraceContaining("Window.link refers back");
     }
 }

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import dev.pando.json.JsonCodec;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -27,13 +28,14 @@ import org.jspecify.annotations.Nullable;
 /** Writes and reads the values of one declared type as JSON. Thread-safe. */
 public final class JsonType {
     private final String name;
+    private final ObjectMapper complete;
     private final ObjectWriter writer;
     private final ObjectReader reader;
     private final boolean isImmutable;
 
     private JsonType(JavaType declared, ObjectMapper mapper, boolean isRequest) {
         Type plain = PlainTypes.of(declared);
-        ObjectMapper complete = JsonCodec.mapperFor(plain, mapper);
+        this.complete = JsonCodec.mapperFor(plain, mapper);
         JavaType type = complete.constructType(plain);
         ObjectReader partial = complete.readerFor(type).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         this.name = type.toCanonical();
@@ -62,12 +64,16 @@ public final class JsonType {
 
     /** Returns a factory that can read every string and number that it writes, and leaves streams open. */
     public static JsonFactory newFactory() {
-        StreamReadConstraints unlimited = StreamReadConstraints.builder()
+        StreamReadConstraints.Builder unlimited = StreamReadConstraints.builder()
                 .maxStringLength(Integer.MAX_VALUE)
-                .maxNumberLength(Integer.MAX_VALUE)
-                .build();
+                .maxNumberLength(Integer.MAX_VALUE);
+        try {
+            unlimited.maxNameLength(Integer.MAX_VALUE); // the keys of a map are names
+        } catch (NoSuchMethodError e) {
+            // Jackson 2.15 has no such limit.
+        }
         return JsonFactory.builder()
-                .streamReadConstraints(unlimited)
+                .streamReadConstraints(unlimited.build())
                 .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW) // it would fail on only some members
                 .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
                 .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
@@ -96,6 +102,9 @@ public final class JsonType {
         for (Class<?> part : Types.partsOf(request)) {
             if (part.isRecord()) {
                 own.configOverride(part).setInclude(present);
+            } else if (Types.isOptionalNumber(part)) { // for Jackson, these can be empty but not absent
+                own.configOverride(part)
+                        .setIncludeAsProperty(present.withValueInclusion(JsonInclude.Include.NON_EMPTY));
             }
         }
         return new JsonType(request, own, /* isRequest= */ true);
@@ -134,7 +143,16 @@ public final class JsonType {
 
     /** Returns an equal value that shares nothing mutable with the given one. */
     public @Nullable Object copy(@Nullable Object value) {
-        return isImmutable ? value : decode(encode(value));
+        if (isImmutable) {
+            return value;
+        }
+        // Jackson cannot parse all text that it writes, and a failure here would halt the service.
+        try (TokenBuffer tokens = new TokenBuffer(complete, /* hasNativeIds= */ false)) {
+            write(value, tokens);
+            return read(tokens.asParser());
+        } catch (IOException e) {
+            throw encodingFailed(e);
+        }
     }
 
     /** Writes a value as a part of a document. */
