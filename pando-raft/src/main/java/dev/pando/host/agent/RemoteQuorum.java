@@ -28,6 +28,9 @@ final class RemoteQuorum {
      * @param other null if the host did not respond
      */
     void note(String address, @Nullable HostInfo other) {
+        if (address.equals(resources.address())) {
+            return; // a client may send a host its own description, which the host would never ask for again
+        }
         HostInfo before = hostWithQuorum;
         if (other != null
                 && other.hasQuorum()

@@ -7,6 +7,9 @@ import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.host.fleet.protocol.Request;
+import dev.pando.host.fleet.survey.Census;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +74,31 @@ final class FleetMembershipTest {
 
         assertThat(fleet.troubles(late)).contains(Trouble.Kind.NO_METADATA_QUORUM);
         fleet.followRemedies(late);
+    }
+
+    @Test
+    void hostDoesNotTakeItsOwnEarlierReportForAQuorumElsewhere() {
+        OperatedHost joined = fleet.host(1);
+        ClientProcess client = new ClientProcess(fleet.site, List.of(joined.address()));
+        Census census = fleet.site.await(client.fleet().census(List.of(), /* all= */ true));
+        HostInfo earlier = census.found().stream()
+                .filter(host -> host.address().equals(joined.address()))
+                .findFirst()
+                .orElseThrow();
+        fleet.host(0).stop();
+        fleet.host(2).stop();
+        fleet.passSeconds(5);
+
+        fleet.site.await(census.call(earlier, new Request.Enrol(beforeEnrolment(earlier))));
+        fleet.passSeconds(5);
+
+        assertThat(fleet.troubles(joined)).contains(Trouble.Kind.NO_METADATA_QUORUM);
+    }
+
+    /** Returns what a host reports once it has reached the quorum, but before the metadata lists it. */
+    private static HostInfo beforeEnrolment(HostInfo host) {
+        List<String> others = host.neighbours().stream().filter(address -> !address.equals(host.address())).toList();
+        return new HostInfo(host.address(), host.id(), host.electionTimeoutMs(), host.lineage(), /* isEnrolled= */ false, host.problem(), host.hasQuorum(), others, host.zone(), host.condition(), host.replicas(), host.freeSlots(), host.extension(), host.secondExtension(), host.certificates());
     }
 
     @Test
