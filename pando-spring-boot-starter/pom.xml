@@ -44,6 +44,11 @@
       <groupId>dev.pando</groupId>
       <artifactId>pando-recipes</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-service</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Used if the application has Micrometer, for example through Actuator. -->
     <dependency>
       <groupId>dev.pando</groupId>

@@ -69,6 +69,12 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-service</artifactId>
+      <version>0.5.0-SNAPSHOT</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
       <version>0.5.0-SNAPSHOT</version>
       <scope>test</scope>

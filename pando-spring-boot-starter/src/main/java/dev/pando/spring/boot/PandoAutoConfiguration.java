@@ -17,7 +17,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Configures a {@link dev.pando.Member} bean, unless the application defines its own, and a bean for each recipe
- * (ready-made state machine) named in {@link PandoProperties}.
+ * (ready-made state machine) named in {@link PandoProperties}. With {@code pando-service}, the member runs each
+ * {@code Handlers} bean, and the handlers named {@code shop} get a {@code ServiceClient} bean named {@code shopClient}.
  *
  * @apiNote Application API.
  * @since 0.1
@@ -25,7 +26,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)
 @EnableConfigurationProperties(PandoProperties.class)
-@Import(RecipeBeanRegistrar.class)
+@Import({RecipeBeanRegistrar.class, ServiceConfiguration.class})
 public class PandoAutoConfiguration {
 
     @Bean

@@ -128,7 +128,7 @@ final class ApplicationProcessTest {
         try (ServerSocket peer = listen()) {
             Process training = startWith(peer, "-Dspring.context.exit=onRefresh", MAIN);
 
-            assertThat(outputOf(training, 0)).contains("visits=1");
+            assertThat(outputOf(training, 0)).contains("visits=1 sum=101");
         }
         assertThat(dir.resolve("data")).doesNotExist();
     }
@@ -141,7 +141,7 @@ final class ApplicationProcessTest {
         compileAotSources();
         Process application = java("-Dspring.aot.enabled=true", MAIN, "--pando.found=true", "--pando.listen=:0");
 
-        assertThat(outputOf(application, 0)).contains("visits=1", "aot=true locked=true");
+        assertThat(outputOf(application, 0)).contains("visits=1 sum=101", "aot=true locked=true");
     }
 
     /** Writes source files to "sources", and resources and classes to "generated". */

@@ -70,6 +70,7 @@ final class PandoAutoConfigurationTest {
         ApplicationContextRunner same = application()
                 .withPropertyValues(
                         "pando.maps=m", "pando.locks=l", "pando.queues=q", "pando.counters=c", "pando.elections=e")
+                .withUserConfiguration(Sums.class)
                 .withConfiguration(AutoConfigurations.of(PandoLockAutoConfiguration.class));
         same.withPropertyValues("pando.found=true").run(full -> {
             String via = full.getBean(Member.class).self().address();
