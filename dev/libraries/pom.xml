@@ -27,6 +27,7 @@
     <oldest-slf4j1.version>1.7.25</oldest-slf4j1.version>
     <oldest-slf4j2.version>2.0.0</oldest-slf4j2.version>
     <oldest-jackson2.version>2.12.7</oldest-jackson2.version>
+    <oldest-jackson-for-services.version>2.15.4</oldest-jackson-for-services.version>
     <oldest-jackson3.version>3.0.0</oldest-jackson3.version>
     <jackson-kotlin.version>2.21.2</jackson-kotlin.version>
   </properties>
@@ -51,6 +52,11 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-service</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -142,6 +148,24 @@
                   <artifactId>jackson-databind</artifactId>
                   <version>${oldest-jackson2.version}</version>
                   <outputDirectory>${project.build.directory}/libraries/jackson-2</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-annotations</artifactId>
+                  <version>${oldest-jackson-for-services.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/jackson-for-services</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>${oldest-jackson-for-services.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/jackson-for-services</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>${oldest-jackson-for-services.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/jackson-for-services</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>tools.jackson.core</groupId>

@@ -32,6 +32,7 @@ final class LinkageTest {
         "slf4j-1, org.slf4j.",
         "slf4j-2, org.slf4j.",
         "jackson-2, com.fasterxml.jackson.",
+        "jackson-for-services, com.fasterxml.jackson.",
         "jackson-3, tools.jackson."
     })
     void theLibraryUsesOnlyWhatTheOldestVersionHas(String library, String prefix) throws Exception {
@@ -42,10 +43,12 @@ final class LinkageTest {
         jars.add(JsonTypeInfo.class.getProtectionDomain().getCodeSource().getLocation()); // for Jackson 3
         List<AccessTarget> uses = LIBRARY.stream()
                 .filter(user -> library.equals("jackson-3") || !user.getName().contains("Jackson3"))
+                .filter(user -> !library.equals("jackson-2") || !user.getName().startsWith("dev.pando.service."))
                 .flatMap(user -> user.getAccessesFromSelf().stream())
                 .<AccessTarget>map(JavaAccess::getTarget)
                 .filter(target -> target.getFullName().startsWith(prefix))
-                .filter(target -> !target.getFullName().contains(GUARDED))
+                .filter(target ->
+                        !library.equals("jackson-2") || !target.getFullName().contains(GUARDED))
                 .toList();
 
         try (URLClassLoader oldest =
