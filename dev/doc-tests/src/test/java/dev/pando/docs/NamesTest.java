@@ -51,6 +51,8 @@ final class NamesTest {
             "java.lang.",
             "java.util.",
             "java.util.concurrent.",
+            "java.util.concurrent.atomic.",
+            "java.math.",
             "java.io.",
             "java.nio.",
             "java.nio.file.",

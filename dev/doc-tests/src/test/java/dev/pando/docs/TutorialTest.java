@@ -79,7 +79,14 @@ final class TutorialTest {
     private Process startServer(String peers, int port) throws IOException {
         String classPath = project + File.pathSeparator + ChildJvm.CLASS_PATH;
         return new ProcessBuilder(
-                        ChildJvm.JAVA, "-Xmx256m", "-cp", classPath, "Server", peers, "localhost:" + port, "data/" + port)
+                        ChildJvm.JAVA,
+                        "-Xmx256m",
+                        "-cp",
+                        classPath,
+                        "Server",
+                        peers,
+                        "localhost:" + port,
+                        "data/" + port)
                 .directory(project.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
