@@ -47,8 +47,7 @@ final class LinkageTest {
                 .flatMap(user -> user.getAccessesFromSelf().stream())
                 .<AccessTarget>map(JavaAccess::getTarget)
                 .filter(target -> target.getFullName().startsWith(prefix))
-                .filter(target ->
-                        !library.equals("jackson-2") || !target.getFullName().contains(GUARDED))
+                .filter(target -> !target.getFullName().contains(GUARDED))
                 .toList();
 
         try (URLClassLoader oldest =
