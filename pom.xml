@@ -462,6 +462,7 @@
       <modules>
         <module>examples/embedded-map</module>
         <module>examples/leader-scheduler</module>
+        <module>examples/shop</module>
         <module>examples/spring-service</module>
         <module>examples/sqlite-log-store</module>
         <module>examples/two-servers</module>

@@ -3,8 +3,8 @@
 # The checks that .ci/run, .ci/changed and .ci/full share.
 
 # The modules that only the profile "full" builds. None of their tests is tagged slow, and `mvn verify` runs none.
-example_projects=(examples/embedded-map examples/leader-scheduler examples/spring-service examples/sqlite-log-store
-  examples/two-servers examples/work-queue)
+example_projects=(examples/embedded-map examples/leader-scheduler examples/shop examples/spring-service
+  examples/sqlite-log-store examples/two-servers examples/work-queue)
 spring_boot_projects=(dev/spring-boot-3 dev/spring-boot-4)
 
 # A sample has one of this many parts of the slow tests, and of the mutants.

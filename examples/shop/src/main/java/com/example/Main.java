@@ -1,0 +1,51 @@
+package com.example;
+
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+
+/** Starts instance 1, 2 or 3 of the shop. Without an argument, it starts all three in this process. */
+public final class Main {
+    private static final List<String> INSTANCES = List.of("1", "2", "3");
+    private static final List<String> PEERS = List.of("127.0.0.1:10241", "127.0.0.1:10242", "127.0.0.1:10243");
+
+    private Main() {}
+
+    public static void main(String[] args) {
+        List<String> chosen = args.length == 0 ? INSTANCES : List.of(args);
+        if (!INSTANCES.containsAll(chosen)) {
+            System.err.println("Name an instance (1, 2 or 3), or none to start all three.");
+            System.exit(2);
+        }
+        // By default, the JDK's HTTP server delays small responses, and has no limits.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+        System.setProperty("sun.net.httpserver.maxReqTime", "60");
+        System.setProperty("jdk.httpserver.maxConnections", "1000");
+
+        Executor executor = Executors.newCachedThreadPool();
+        for (String instance : chosen) { // together, because a new cluster waits for all of its peers
+            executor.execute(() -> run(Integer.parseInt(instance), executor));
+        }
+    }
+
+    private static void run(int instance, Executor executor) {
+        String name = "Instance " + instance;
+        System.out.println(
+                name + " is starting in process " + ProcessHandle.current().pid());
+        RaftOptions options = Raft.options().peers(PEERS).dataDir(Path.of("data", "shop-" + instance));
+        try (Member member = HeapShop.HANDLERS.register(options).run(PEERS.get(instance - 1));
+                HttpFront front = new HttpFront(member, 8080 + instance, executor)) {
+            Outbox.deliver(member, email -> System.out.println(name + " sends " + email));
+            System.out.println(name + " serves " + front.url());
+            member.closed().join();
+        } catch (IOException | RuntimeException e) {
+            System.err.println(name + " (HTTP port " + (8080 + instance) + ") failed: " + e);
+            System.exit(1);
+        }
+    }
+}

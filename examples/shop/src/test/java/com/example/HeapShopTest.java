@@ -1,0 +1,40 @@
+package com.example;
+
+import com.example.Shop.FindOrder;
+import com.example.Shop.FindStock;
+import com.example.Shop.Place;
+import com.example.Shop.Restock;
+import com.example.Shop.Sent;
+import com.example.Shop.Unsent;
+import dev.pando.service.Command;
+import dev.pando.service.Query;
+import dev.pando.testkit.MachineSimulation;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+class HeapShopTest {
+    /** Fails if a handler is not deterministic, or if a snapshot loses a part of the state. */
+    @Test
+    void membersAgreeThroughCrashesAndPartitions() {
+        MachineSimulation.of(HeapShop.HANDLERS.machine(), HeapShopTest::command)
+                .queries(Shop.SERVICE.queryType(), HeapShopTest::query)
+                .seeds(3)
+                .run();
+    }
+
+    private static Command<?> command(RandomGenerator random) {
+        return switch (random.nextInt(3)) {
+            case 0 -> new Restock("item" + random.nextInt(3), random.nextInt(1, 5));
+            case 1 -> new Place("item" + random.nextInt(3), random.nextInt(1, 6), "ann@example.com");
+            default -> new Sent(random.nextInt(50));
+        };
+    }
+
+    private static Query<?> query(RandomGenerator random) {
+        return switch (random.nextInt(3)) {
+            case 0 -> new FindStock("item" + random.nextInt(3));
+            case 1 -> new FindOrder(random.nextInt(50));
+            default -> new Unsent();
+        };
+    }
+}
