@@ -20,8 +20,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <h2.version>2.5.252</h2.version>
+    <!-- The errors of the shop example are never serialized. -->
+    <pando.xlint>all,-processing,-serial</pando.xlint>
     <!-- The tests mostly wait for their application, so each application gets a JVM, and all run at once. -->
-    <pando.testForks>4</pando.testForks>
+    <pando.testForks>5</pando.testForks>
   </properties>
 
   <dependencies>
@@ -57,8 +59,36 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-service</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- A dependency on the shop would also run its tests, because a standalone project ignores pando.testOnly. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shop-sources</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../../examples/shop/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,0 +1,238 @@
+package dev.pando.applications;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.example.Shop;
+import com.example.Shop.Order;
+import com.example.Shop.Place;
+import com.example.Shop.Restock;
+import com.example.Shop.Stock;
+import com.example.Shop.Unsent;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.PandoClient;
+import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Kills the processes of {@code examples/shop} while customers order over HTTP. {@code -Dpando.kills} sets the number
+ * of kills, which alternate between the leader and a follower.
+ */
+@Tag("real-clock")
+@Timeout(3_600) // allows for many kills; each wait has a timeout of its own
+final class ShopTest {
+    private static final int KILLS = Integer.getInteger("pando.kills", Form.CURRENT.kills());
+    private static final int CUSTOMERS_PER_KILL = 30;
+
+    /** Customers want two items on average, so the last customers of a round find too few. */
+    private static final int STOCK_PER_KILL = 54;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
+    private final List<ShopProcess> shops = new ArrayList<>();
+    private final ExecutorService customers = Executors.newFixedThreadPool(6);
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    /** The first response that each customer has received. */
+    private final Map<Integer, Reply> replies = new ConcurrentHashMap<>();
+
+    private List<String> peers;
+    private int restartsFromSnapshots;
+
+    private record Reply(int status, String body) {}
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        peers = List.of(ports.address(), ports.address(), ports.address());
+        for (String address : peers) {
+            Path own = directory.resolve("shop-" + shops.size());
+            ShopProcess shop = new ShopProcess(own, peers, address, "http://" + ports.address());
+            shops.add(shop);
+            shop.start();
+        }
+        for (ShopProcess shop : shops) {
+            shop.awaitReady();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        customers.shutdownNow();
+        shops.forEach(ShopProcess::kill);
+    }
+
+    @Test
+    void killsAndRepeatedKeysLeaveEveryOrderOnceAndLoseNoEmail() throws Exception {
+        for (int round = 0; round < KILLS; round++) {
+            restock(round);
+            killUnderLoad(round);
+        }
+        List<Order> orders = acknowledgedOrders();
+        for (ShopProcess shop : shops) {
+            checkState(shop, orders);
+        }
+        int emails = checkEmails(orders);
+        for (ShopProcess shop : shops) {
+            assertThat(shop.log()).as("the log of %s", shop.url).noneMatch(line -> line.contains(" ERROR "));
+        }
+        if (KILLS > 1) { // the first kill may precede the first snapshot
+            assertThat(restartsFromSnapshots).isPositive();
+        }
+        System.out.printf(
+                "%d kills, %d restarts from a snapshot, %d customers, %d orders, %d emails%n",
+                KILLS, restartsFromSnapshots, replies.size(), orders.size(), emails);
+    }
+
+    private void restock(int round) throws Exception {
+        for (int instance = 0; instance < shops.size(); instance++) {
+            Reply reply = post(instance, "/stock", "restock-" + round, new Restock("tea", STOCK_PER_KILL));
+            assertThat(reply.status()).as(reply.body()).isEqualTo(200);
+        }
+    }
+
+    private void killUnderLoad(int round) throws Exception {
+        int victimIndex = (leader() + round % 2) % shops.size();
+        ShopProcess victim = shops.get(victimIndex);
+        List<Future<?>> load = startCustomers(round, 0, 1, 2);
+        Await.result("orders before the kill", load.get(CUSTOMERS_PER_KILL / 3));
+        victim.kill();
+        Await.result("orders after the kill", load.get(CUSTOMERS_PER_KILL * 2 / 3));
+        victim.start();
+        load.forEach(customer -> Await.result("an order", customer));
+        long snapshotIndex = victim.awaitReady();
+        if (snapshotIndex > 0) {
+            restartsFromSnapshots++;
+        }
+        // The restarted instance must know the keys in its snapshot, and those that it has missed.
+        startCustomers(round, victimIndex).forEach(customer -> Await.result("a repeated order", customer));
+    }
+
+    private int leader() throws Exception {
+        Reply reply = get(shops.get(0), "/leader");
+        String url = JSON.readTree(reply.body()).path("url").asText();
+        List<String> urls = shops.stream().map(shop -> shop.url).toList();
+        assertThat(urls).as(reply.body()).contains(url);
+        return urls.indexOf(url);
+    }
+
+    /** Lets each customer of a round send its order to all of these instances. Customers begin at different ones. */
+    private List<Future<?>> startCustomers(int round, int... instances) {
+        List<Future<?>> load = new ArrayList<>();
+        for (int i = 0; i < CUSTOMERS_PER_KILL; i++) {
+            int customer = round * CUSTOMERS_PER_KILL + i;
+            load.add(customers.submit(() -> {
+                for (int turn = 0; turn < instances.length; turn++) {
+                    order(customer, instances[(customer + turn) % instances.length]);
+                }
+                return null;
+            }));
+        }
+        return load;
+    }
+
+    private void order(int customer, int instance) throws Exception {
+        Reply reply = post(instance, "/orders", "order-" + customer, commandOf(customer));
+        assertThat(reply.status()).as(reply.body()).isIn(201, 409);
+        replies.putIfAbsent(customer, reply);
+        assertThat(reply).as("the repeated order of customer %d", customer).isEqualTo(replies.get(customer));
+    }
+
+    private static Place commandOf(int customer) {
+        return new Place("tea", 1 + customer % 3, "customer-" + customer);
+    }
+
+    private List<Order> acknowledgedOrders() throws IOException {
+        List<Order> orders = new ArrayList<>();
+        for (Map.Entry<Integer, Reply> reply : replies.entrySet()) {
+            if (reply.getValue().status() == 201) {
+                Order order = JSON.readValue(reply.getValue().body(), Order.class);
+                assertThat(new Place(order.item(), order.count(), order.customer()))
+                        .isEqualTo(commandOf(reply.getKey()));
+                orders.add(order);
+            }
+        }
+        assertThat(orders.stream().map(Order::id).sorted().toList())
+                .isNotEmpty()
+                .isEqualTo(LongStream.rangeClosed(1, orders.size()).boxed().toList());
+        return orders;
+    }
+
+    private void checkState(ShopProcess shop, List<Order> orders) throws Exception {
+        for (Order order : orders) {
+            assertThat(get(shop, "/orders/" + order.id())).isEqualTo(found(order));
+        }
+        assertThat(get(shop, "/orders/" + (orders.size() + 1)).status()).isEqualTo(404);
+        long sold = orders.stream().mapToLong(Order::count).sum();
+        assertThat(get(shop, "/stock/tea")).isEqualTo(found(new Stock("tea", (long) KILLS * STOCK_PER_KILL - sold)));
+    }
+
+    /** Returns the number of emails, including duplicates. */
+    private int checkEmails(List<Order> orders) throws IOException {
+        try (PandoClient client = PandoClient.connect(peers, RealClock.TIMEOUT)) {
+            assertThat(Shop.SERVICE.of(client).await(new Unsent(), List::isEmpty, RealClock.TIMEOUT))
+                    .as("an empty outbox")
+                    .isPresent();
+        }
+        List<String> recipients = new ArrayList<>();
+        for (ShopProcess shop : shops) {
+            recipients.addAll(shop.recipients());
+        }
+        assertThat(recipients)
+                .hasSameElementsAs(orders.stream().map(Order::customer).toList());
+        return recipients.size();
+    }
+
+    private static Reply found(Object value) throws IOException {
+        return new Reply(200, JSON.writeValueAsString(value));
+    }
+
+    /** Fails over like a load balancer. Only one instance is down at a time, so the next one must respond. */
+    private Reply post(int instance, String path, String key, Object command) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder()
+                .header("Idempotency-Key", key)
+                .POST(BodyPublishers.ofString(JSON.writeValueAsString(command)));
+        try {
+            return send(shops.get(instance), path, request);
+        } catch (IOException e) {
+            return send(shops.get((instance + 1) % shops.size()), path, request);
+        }
+    }
+
+    private Reply get(ShopProcess shop, String path) throws Exception {
+        return send(shop, path, HttpRequest.newBuilder());
+    }
+
+    private Reply send(ShopProcess shop, String path, HttpRequest.Builder builder) throws Exception {
+        HttpRequest request = builder.uri(URI.create(shop.url + path))
+                .timeout(RealClock.TIMEOUT)
+                .build();
+        HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+        return new Reply(response.statusCode(), response.body().strip());
+    }
+}
