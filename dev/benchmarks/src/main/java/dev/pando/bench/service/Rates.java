@@ -1,0 +1,108 @@
+package dev.pando.bench.service;
+
+import dev.pando.Machine;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.bench.service.Sales.Receipt;
+import dev.pando.bench.service.Sales.Sell;
+import dev.pando.service.Handlers;
+import dev.pando.service.ServiceClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Compares command rates on one cluster's leader. Short turns in a rotating order spread the host's noise evenly. */
+final class Rates {
+    private static final int ROUNDS = Integer.getInteger("rounds", 15);
+    private static final long TURN_NANOS = 500_000_000;
+
+    /** The first is the baseline. */
+    private final List<Subject> subjects;
+
+    private long submitted;
+
+    private record Subject(String name, Function<Sell, CompletableFuture<Receipt>> submit) {}
+
+    private Rates(Machine<Sell, Receipt> byHand, ServiceClient service) {
+        subjects = List.of(
+                new Subject("by hand", byHand::submitAsync),
+                new Subject("service", service::submitAsync),
+                new Subject("service with keys", sell -> service.withKey("request-" + submitted)
+                        .submitAsync(sell)));
+    }
+
+    static void run(Path scratch) throws IOException {
+        Handlers<Sales, Sales> handlers = Sales.asService(Duration.ofSeconds(1));
+        RaftOptions options = handlers.register(Raft.options()).machine(SalesMachine.TYPE, SalesMachine::new);
+        try (ThreeMembers members = new ThreeMembers(scratch, options)) {
+            Machine<Sell, Receipt> byHand = members.leader().machine(SalesMachine.TYPE);
+            new Rates(byHand, handlers.service().of(members.leader())).compare();
+        }
+    }
+
+    private void compare() {
+        measure(16, ROUNDS / 3); // warm-up
+        measure(256, ROUNDS / 3);
+        System.out.printf("Medians of %d rounds. A ratio compares two turns of the same round.%n", ROUNDS);
+        System.out.println("in flight  state machine      commands/s  ratio  quartiles");
+        for (int inFlight : List.of(256, 16, 1)) {
+            double[][] rates = measure(inFlight, ROUNDS);
+            for (int i = 0; i < subjects.size(); i++) {
+                report(inFlight, subjects.get(i), rates[i], rates[0]);
+            }
+        }
+    }
+
+    /** Returns the commands per second, by subject and round. */
+    private double[][] measure(int inFlight, int rounds) {
+        double[][] rates = new double[subjects.size()][rounds];
+        for (int round = 0; round < rounds; round++) {
+            for (int turn = 0; turn < subjects.size(); turn++) {
+                int subject = (round + turn) % subjects.size();
+                rates[subject][round] = rateOfTurn(subjects.get(subject), inFlight);
+            }
+        }
+        return rates;
+    }
+
+    private double rateOfTurn(Subject subject, int inFlight) {
+        Queue<CompletableFuture<Receipt>> pending = new ArrayDeque<>();
+        long before = submitted;
+        long startNanos = System.nanoTime();
+        while (System.nanoTime() - startNanos < TURN_NANOS) {
+            submitted++;
+            pending.add(subject.submit().apply(Sell.numbered(submitted)));
+            if (pending.size() == inFlight) {
+                pending.remove().join();
+            }
+        }
+        pending.forEach(CompletableFuture::join);
+        return (submitted - before) * 1e9 / (System.nanoTime() - startNanos);
+    }
+
+    private static void report(int inFlight, Subject subject, double[] rates, double[] baseline) {
+        double[] ratios = IntStream.range(0, rates.length)
+                .mapToDouble(i -> rates[i] / baseline[i])
+                .toArray();
+        System.out.printf(
+                "%9d  %-17s  %,10.0f  %5.2f  %.2f-%.2f%n",
+                inFlight,
+                subject.name(),
+                quartile(rates, 2),
+                quartile(ratios, 2),
+                quartile(ratios, 1),
+                quartile(ratios, 3));
+    }
+
+    private static double quartile(double[] values, int quarters) {
+        double[] sorted = Arrays.stream(values).sorted().toArray();
+        return sorted[sorted.length * quarters / 4];
+    }
+}
