@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a service through the handle of its state machine, and turns outcomes into results and errors. Immutable. */
@@ -52,12 +53,25 @@ final class MachineClient implements ServiceClient {
 
     @Override
     public <R extends @Nullable Object> R submit(Command<R> command) {
-        return resultOf(command, machine.submit(prepare(command)));
+        return resultOf(command, outcomeOf(() -> machine.submit(prepare(command))));
     }
 
     @Override
     public <R extends @Nullable Object> R submit(Command<R> command, Duration timeout) {
-        return resultOf(command, machine.submit(prepare(command), timeout));
+        return resultOf(command, outcomeOf(() -> machine.submit(prepare(command), timeout)));
+    }
+
+    /** A state machine's handle warns against a retry, because it does not know of the key. */
+    private Outcome outcomeOf(Supplier<Outcome> call) {
+        try {
+            return call.get();
+        } catch (OutcomeUnknownException e) {
+            if (key == null) {
+                throw e;
+            }
+            throw new OutcomeUnknownException(
+                    "The command may have been applied, but its result has not arrived. Retrying it with the same request key is safe.", e);
+        }
     }
 
     @Override
@@ -126,6 +140,14 @@ final class MachineClient implements ServiceClient {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    @Override
+    public <R> CompletableFuture<R> awaitAsync(Query<R> query, Predicate<? super R> condition) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        Futures.continueWith(
+                result, () -> awaitAsync(query, condition, Wait.FOREVER), met -> result.complete(met.orElseThrow()));
+        return result;
     }
 
     private <R> Wait<R> newWait(Query<R> query, Predicate<? super R> condition, Duration timeout) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
 import dev.pando.service.values.JsonType;
+import dev.pando.service.values.Nulls;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,7 @@ record RequestType(
         if (request == null) {
             throw Frames.malformed();
         }
+        Nulls.check(request); // the caller's class may lack a component
         return request;
     }
 

@@ -192,7 +192,14 @@ public final class Service {
      * @throws IllegalArgumentException if the member has not registered this service
      */
     public ServiceClient of(Member member) {
-        return new MachineClient(this, member.machine(type));
+        try {
+            return new MachineClient(this, member.machine(type));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "Member " + member.self() + " does not run this declaration of " + this + ". Keep the Service in one"
+                            + " constant, and start the member with the options that Handlers.register() returns.",
+                    e);
+        }
     }
 
     /** Returns a handle that calls this service from outside the cluster. */

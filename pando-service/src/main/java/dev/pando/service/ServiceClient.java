@@ -73,7 +73,7 @@ public interface ServiceClient {
      * @throws InterruptedOperationException if the thread is interrupted
      */
     default <R> R await(Query<R> query, Predicate<? super R> condition) {
-        return await(query, condition, Duration.ofSeconds(Long.MAX_VALUE)).orElseThrow();
+        return await(query, condition, Wait.FOREVER).orElseThrow();
     }
 
     /** Like {@link #await(Query, Predicate)}, but returns empty after a timeout. */
@@ -81,4 +81,7 @@ public interface ServiceClient {
 
     /** Waits asynchronously. The condition must not block. Cancelling the future ends the wait. */
     <R> CompletableFuture<Optional<R>> awaitAsync(Query<R> query, Predicate<? super R> condition, Duration timeout);
+
+    /** Waits asynchronously, without a timeout. */
+    <R> CompletableFuture<R> awaitAsync(Query<R> query, Predicate<? super R> condition);
 }

@@ -78,10 +78,19 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
             return new Outcome.Result(type.name(), value, type.result().freeze(value));
         };
         try {
-            return Unchecked.call(() -> update(context, work));
-        } catch (RuntimeException e) {
-            return failureOf(e);
+            return update(context, work);
+        } catch (CommandRejectedException e) {
+            throw e;
+        } catch (Exception e) {
+            return failureOf(e).orElseThrow(() -> unexpected(type, e));
         }
+    }
+
+    private static IllegalStateException unexpected(RequestType type, Exception thrown) {
+        return new IllegalStateException(
+                "The " + type + " failed with [" + thrown + "]. If its caller should receive that, throw an error that"
+                        + " Service.error() declares, or a CommandRejectedException.",
+                thrown);
     }
 
     /**
@@ -97,13 +106,9 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
         }
     }
 
-    /** Returns the outcome of a declared error, and rethrows any other exception. */
-    private Outcome failureOf(RuntimeException thrown) {
-        ErrorType error = service.declarations().errorOf(thrown);
-        if (error == null) {
-            throw thrown;
-        }
-        return error.toOutcome(thrown);
+    /** Returns the outcome of a declared error, or empty for any other exception. */
+    private Optional<Outcome> failureOf(Exception thrown) {
+        return Optional.ofNullable(service.declarations().errorOf(thrown)).map(error -> error.toOutcome(thrown));
     }
 
     @Override
@@ -153,7 +158,7 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
         try {
             outcome = new Outcome.Result(type.name(), handlers.ofQuery(type).handle(state, query), null);
         } catch (RuntimeException e) {
-            outcome = failureOf(e);
+            outcome = failureOf(e).orElseThrow(() -> e);
         }
         Codec<Outcome> outcomes = service.type().results();
         return new EncodedOutcome(outcomes.encode(outcome), outcomes);

@@ -12,6 +12,8 @@ import java.util.function.Function;
  * a time, on any thread.
  */
 final class Wait<R> {
+    static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
+
     private final Queries<Query<?>, EncodedOutcome> queries;
     private final Query<R> query;
     private final Duration timeout;

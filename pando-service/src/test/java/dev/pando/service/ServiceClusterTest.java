@@ -9,9 +9,11 @@ import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
 import dev.pando.EntryTooLargeException;
 import dev.pando.Machine;
+import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.service.Bank.Balance;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,9 +81,9 @@ final class ServiceClusterTest {
         Balance timed = new Balance("timed");
         try (TestCluster cluster = TestCluster.start(2, options(place.handlers()))) {
             for (ServiceClient bank : memberAndClient(Bank.SERVICE, cluster)) {
-                var three = bank.awaitAsync(timed, Optional.of(3L)::equals, RealClock.TIMEOUT);
+                var three = bank.awaitAsync(timed, Optional.of(3L)::equals);
                 IntStream.range(0, 3).forEach(i -> bank.submit(new Deposit("timed", 1)));
-                assertThat(three.join()).contains(Optional.of(3L));
+                assertThat(three.join()).contains(3L);
                 assertThat(bank.await(timed, Optional::isEmpty, Duration.ofMillis(20)))
                         .isEmpty();
 
@@ -151,7 +154,7 @@ final class ServiceClusterTest {
             Machine<String, String> raw =
                     cluster.newClient().machine(new MachineType<>("bank", Codec.strings(), Codec.strings(), "service"));
             for (String bytes :
-                    List.of("", "{}", "\1\7dep", "\2\7deposit{}", "\1\7depositnull", "\1\7balance{}", "\1\7deposit{")) {
+                    List.of("", "{}", "\1\7dep", "\2\7deposit{}", "\1\7depositnull", "\1\7balance{}", "\1\7deposit{", "\1\7deposit{\"amount\":1}")) {
                 assertNotDone(() -> raw.submit(bytes), "cannot decode");
             }
             assertThat(bank.submit(new NotedDeposit("a", 1, Optional.empty()))).isEqualTo(new Receipt(1));
@@ -197,6 +200,43 @@ final class ServiceClusterTest {
             words.read(new All()).clear();
             assertThat(words.submit(new Add("b"))).containsExactly("a", "b");
             assertThat(first).containsExactly("a");
+        }
+    }
+
+    @Test
+    void messagesNameTheRemedyInTermsOfTheService() {
+        Service service = Bank.SERVICE.command("buggy", Unknown.class);
+        Handlers<?, ?> handlers = Place.HEAP.handlers(service).onVoidCommand(Unknown.class, (bank, command) -> {
+            throw new ArithmeticException("oops");
+        });
+        try (TestCluster cluster = TestCluster.start(2, options(handlers))) {
+            Member leader = cluster.awaitLeader();
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Bank.SERVICE.of(leader))
+                    .withMessageContaining("Handlers.register");
+            ServiceClient bank = service.of(leader);
+            assertThatThrownBy(() -> bank.submit(new Unknown()))
+                    .isInstanceOf(MachineHaltedException.class)
+                    .hasMessageContainingAll("command 'buggy'", "ArithmeticException: oops", "Service.error");
+        }
+    }
+
+    @Test
+    void unknownOutcomeOfAKeyedCommandSaysThatARetryIsSafe() {
+        CountDownLatch release = new CountDownLatch(1);
+        Service service = Bank.SERVICE.command("slow", Unknown.class);
+        Thread caller = Thread.currentThread();
+        Handlers<?, ?> handlers = Place.HEAP.handlers(service).onVoidCommand(Unknown.class, (bank, command) -> {
+            caller.interrupt();
+            release.await();
+        });
+        try (TestCluster cluster = TestCluster.start(1, options(handlers))) {
+            ServiceClient keyed = service.of(cluster.member(0)).withKey("k");
+            Throwable failure = catchThrowable(() -> keyed.submit(new Unknown()));
+            Thread.interrupted();
+            release.countDown();
+
+            assertThat(failure).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("same request key");
         }
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects a request that contains a null. A missing HTTP parameter easily becomes one, and a handler that does not
- * expect it would halt the service on every member. Only callers check: an old log entry may lack a newer component.
+ * expect it would halt the service on every member.
  */
 public final class Nulls {
     /** The components of each record class that are not primitive. */

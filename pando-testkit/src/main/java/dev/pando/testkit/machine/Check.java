@@ -26,7 +26,7 @@ enum Check {
             "BatchDependence",
             "Let apply() see the writes that it has buffered, and let endBatch() do nothing but store them."),
     UNPINNED_READ("UnpinnedRead", "Pin a version of the state in beginRead(), and read only that version in run()."),
-    MUTATING_QUERY("MutatingQuery", "Change the state only in apply() and onDeadline()."),
+    MUTATING_QUERY("MutatingQuery", "Change the state only in commands and deadlines."),
     SHARED_STATE("SharedState", "Let the factory create a new instance with its own state on every call."),
     THROWS(
             "StateMachineThrew",
