@@ -25,7 +25,7 @@ final class KeyHeap {
     private static final int SAMPLE_SECONDS = 4;
     private static final Duration KEY_TIME = Duration.ofSeconds(10);
     private static final int BATCHES_PER_SECOND = 10;
-    private static final int BATCH_KEYS = 500;
+    private static final int BATCH_KEYS = 200;
 
     private KeyHeap() {}
 
@@ -40,13 +40,14 @@ final class KeyHeap {
 
     private static void measure(ServiceClient service) throws InterruptedException {
         System.out.printf(
-                "%,d keys a second, each kept for %d s.%n", BATCH_KEYS * BATCHES_PER_SECOND, KEY_TIME.toSeconds());
+                "Up to %,d keys a second, kept for %d s.%n", BATCH_KEYS * BATCHES_PER_SECOND, KEY_TIME.toSeconds());
         System.out.println("seconds  keys used  live heap of three members");
         long startNanos = System.nanoTime();
         report(startNanos, 0);
         for (long batch = 1; batch <= (long) SECONDS * BATCHES_PER_SECOND; batch++) {
+            // A late batch is not made up for, because a burst would raise the number of live keys.
+            long dueNanos = System.nanoTime() + 1_000_000_000 / BATCHES_PER_SECOND;
             submitBatch(service);
-            long dueNanos = startNanos + batch * 1_000_000_000 / BATCHES_PER_SECOND;
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
             if (batch % (SAMPLE_SECONDS * BATCHES_PER_SECOND) == 0) {
                 report(startNanos, batch * BATCH_KEYS);
