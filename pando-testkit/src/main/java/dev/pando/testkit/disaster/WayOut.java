@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Checks {@code AWayOut}: whatever has happened to a fleet, an operator who follows Pando's advice gets it healthy
@@ -34,6 +36,7 @@ final class WayOut {
     private static final int MAX_PROBES = 3;
     private static final long ROUND_NANOS = SECOND;
     private static final int REPLICAS = 3;
+    private static final Pattern BELONGS_TO_HOST = Pattern.compile(".*directory belongs to host (\\S+)\\. .*");
 
     private final Tools tools;
     private final Site site;
@@ -100,7 +103,26 @@ final class WayOut {
         }
         obstacle = "this remains: " + describe(troubles.get(0));
         consider(firstPossibleRemedies(troubles));
+        if (isStuck) {
+            troubles.forEach(this::removeOriginalIfAdvised);
+        }
         return false;
+    }
+
+    /**
+     * A host on another's directory cannot enrol, so its recoveries stay undecided, and other remedies fail. The
+     * description of its trouble advises removing the other host.
+     */
+    private void removeOriginalIfAdvised(Trouble trouble) {
+        Matcher advice = BELONGS_TO_HOST.matcher(trouble.description());
+        if (trouble.kind() != Trouble.Kind.HOST_UNKNOWN || !advice.matches()) {
+            return;
+        }
+        boolean isRemoved = site.await(tools.commands().via(entry).removeHost(advice.group(1)));
+        if (isRemoved) {
+            attempts.clear();
+            isStuck = false;
+        }
     }
 
     private void skipHaltedCommands() {
