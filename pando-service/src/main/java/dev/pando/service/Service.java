@@ -14,6 +14,7 @@ import dev.pando.QuotaExceededException;
 import dev.pando.RaftOptions;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.snapshot.StateFormat;
+import dev.pando.service.values.JacksonVersion;
 import dev.pando.service.values.JsonType;
 import java.time.Duration;
 import java.util.Objects;
@@ -69,6 +70,7 @@ public final class Service {
 
     /** Starts the declaration of a service. The name identifies its state machine in the cluster. */
     public static Service named(String name) {
+        JacksonVersion.check();
         return named(name, JsonType.newMapper());
     }
 
@@ -78,6 +80,7 @@ public final class Service {
      */
     public static Service named(String name, ObjectMapper mapper) {
         Objects.requireNonNull(mapper, "mapper");
+        JacksonVersion.check();
         return new Service(new Declarations(name, mapper), DEFAULT_KEY_LIMITS, OptionalInt.empty());
     }
 
