@@ -2,23 +2,35 @@ package dev.pando.service;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Derives a caller's future from a call of the state machine. */
 final class Futures {
     private Futures() {}
 
     /**
-     * Starts a call, and passes its value to a step that completes the result. The result fails with the exception of
-     * either, which is not wrapped. If the caller ends the result first, the call is cancelled.
+     * Starts a call, and converts its value. The result fails with the exception of either step, which is not wrapped.
+     * If the caller ends the result first, the call is cancelled. Like the call's own future, the result rejects a wait
+     * on one of Pando's threads.
      */
-    static <T> void continueWith(CompletableFuture<?> result, Supplier<CompletableFuture<T>> start, Consumer<T> step) {
+    static <T, R extends @Nullable Object> CompletableFuture<R> convert(
+            Supplier<CompletableFuture<T>> start, Function<T, R> conversion) {
         try {
             CompletableFuture<T> call = start.get();
-            onValue(call, result, step);
-            onEnd(result, () -> call.cancel(false));
+            CompletableFuture<R> result = call.newIncompleteFuture();
+            onValue(call, result, value -> result.complete(conversion.apply(value)));
+            onEnd(result, () -> cancelIfPending(call));
+            return result;
         } catch (RuntimeException e) {
-            result.completeExceptionally(e);
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static void cancelIfPending(CompletableFuture<?> call) {
+        if (!call.isDone()) {
+            call.cancel(false);
         }
     }
 

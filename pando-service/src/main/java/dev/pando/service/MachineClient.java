@@ -70,18 +70,14 @@ final class MachineClient implements ServiceClient {
                 throw e;
             }
             throw new OutcomeUnknownException(
-                    "The command may have been applied, but its result has not arrived. Retrying it with the same request key is safe.", e);
+                    "The command may have been applied, but its result has not arrived. Retrying it with the same request key is safe.",
+                    e);
         }
     }
 
     @Override
     public <R extends @Nullable Object> CompletableFuture<R> submitAsync(Command<R> command) {
-        CompletableFuture<R> result = new CompletableFuture<>();
-        Futures.continueWith(
-                result,
-                () -> machine.submitAsync(prepare(command)),
-                outcome -> result.complete(resultOf(command, outcome)));
-        return result;
+        return Futures.convert(() -> machine.submitAsync(prepare(command)), outcome -> resultOf(command, outcome));
     }
 
     private Command<?> prepare(Command<?> command) {
@@ -119,12 +115,8 @@ final class MachineClient implements ServiceClient {
 
     @Override
     public <R extends @Nullable Object> CompletableFuture<R> readAsync(Query<R> query, Consistency consistency) {
-        CompletableFuture<R> result = new CompletableFuture<>();
-        Futures.continueWith(
-                result,
-                () -> queries.readAsync(checked(query), consistency),
-                outcome -> result.complete(resultOf(query, outcome)));
-        return result;
+        return Futures.convert(
+                () -> queries.readAsync(checked(query), consistency), outcome -> resultOf(query, outcome));
     }
 
     @Override
@@ -144,10 +136,7 @@ final class MachineClient implements ServiceClient {
 
     @Override
     public <R> CompletableFuture<R> awaitAsync(Query<R> query, Predicate<? super R> condition) {
-        CompletableFuture<R> result = new CompletableFuture<>();
-        Futures.continueWith(
-                result, () -> awaitAsync(query, condition, Wait.FOREVER), met -> result.complete(met.orElseThrow()));
-        return result;
+        return Futures.convert(() -> awaitAsync(query, condition, Wait.FOREVER), Optional::orElseThrow);
     }
 
     private <R> Wait<R> newWait(Query<R> query, Predicate<? super R> condition, Duration timeout) {

@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * locale or the release. The first outcome of a duplicate has the fields of the release that stored it.
  */
 final class OutcomeJson {
-    private static final String TYPE = "type";
-    private static final String VALUE = "value";
+    private static final SerializedString TYPE = new SerializedString("type");
+    private static final SerializedString VALUE = new SerializedString("value");
     private static final String UNCOMPARED = "@uncompared";
     private static final String DUPLICATE = "@duplicate";
 
@@ -77,7 +78,8 @@ final class OutcomeJson {
     }
 
     private static void writeType(String name, JsonGenerator out) throws IOException {
-        out.writeStringField(TYPE, name);
+        out.writeFieldName(TYPE);
+        out.writeString(name);
         out.writeFieldName(VALUE);
     }
 
@@ -117,9 +119,9 @@ final class OutcomeJson {
         return new Outcome.Failure(name, fields, readUncompared(in));
     }
 
-    private static void moveToValueOf(String expected, JsonParser in) throws IOException {
-        String found = in.nextFieldName();
-        if (!expected.equals(found)) {
+    private static void moveToValueOf(SerializedString expected, JsonParser in) throws IOException {
+        boolean isNext = in.nextFieldName(expected);
+        if (!isNext) {
             throw new IOException("The outcome lacks its property '" + expected + "'.");
         }
         in.nextToken();

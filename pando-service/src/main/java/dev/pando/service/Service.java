@@ -199,7 +199,8 @@ public final class Service {
             return new MachineClient(this, member.machine(type));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "Member " + member.self() + " does not run this declaration of " + this + ". Keep the Service in one"
+                    "Member " + member.self() + " does not run this declaration of " + this
+                            + ". Keep the Service in one"
                             + " constant, and start the member with the options that Handlers.register() returns.",
                     e);
         }

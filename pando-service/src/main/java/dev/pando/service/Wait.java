@@ -49,14 +49,14 @@ final class Wait<R> {
     }
 
     CompletableFuture<Optional<R>> start() {
-        CompletableFuture<Optional<R>> end = new CompletableFuture<>();
+        CompletableFuture<Optional<EncodedOutcome>> first = queries.awaitAsync(query, remaining());
+        CompletableFuture<Optional<R>> end = first.newIncompleteFuture();
         Futures.onEnd(end, () -> round.cancel(false));
-        startRound(query, end);
+        follow(first, end);
         return end;
     }
 
-    private void startRound(Query<?> next, CompletableFuture<Optional<R>> end) {
-        CompletableFuture<Optional<EncodedOutcome>> call = queries.awaitAsync(next, remaining());
+    private void follow(CompletableFuture<Optional<EncodedOutcome>> call, CompletableFuture<Optional<R>> end) {
         round = call;
         if (end.isDone()) { // the caller has cancelled the previous round instead
             call.cancel(false);
@@ -67,7 +67,7 @@ final class Wait<R> {
             if (isOver(outcome, result)) {
                 end.complete(result);
             } else {
-                startRound(after(outcome.orElseThrow()), end);
+                follow(queries.awaitAsync(after(outcome.orElseThrow()), remaining()), end);
             }
         });
     }

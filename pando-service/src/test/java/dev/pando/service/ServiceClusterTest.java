@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,8 +154,15 @@ final class ServiceClusterTest {
             assertNotDone(() -> bank.submit(new NotedDeposit("a", -1, Optional.empty())), "must be positive");
             Machine<String, String> raw =
                     cluster.newClient().machine(new MachineType<>("bank", Codec.strings(), Codec.strings(), "service"));
-            for (String bytes :
-                    List.of("", "{}", "\1\7dep", "\2\7deposit{}", "\1\7depositnull", "\1\7balance{}", "\1\7deposit{", "\1\7deposit{\"amount\":1}")) {
+            for (String bytes : List.of(
+                    "",
+                    "{}",
+                    "\1\7dep",
+                    "\2\7deposit{}",
+                    "\1\7depositnull",
+                    "\1\7balance{}",
+                    "\1\7deposit{",
+                    "\1\7deposit{\"amount\":1}")) {
                 assertNotDone(() -> raw.submit(bytes), "cannot decode");
             }
             assertThat(bank.submit(new NotedDeposit("a", 1, Optional.empty()))).isEqualTo(new Receipt(1));
@@ -237,6 +245,21 @@ final class ServiceClusterTest {
             release.countDown();
 
             assertThat(failure).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("same request key");
+        }
+    }
+
+    @Test
+    void waitingForAFutureInAHandlerFailsInsteadOfBlockingTheMember() {
+        AtomicReference<CompletableFuture<?>> pending = new AtomicReference<>();
+        Service service = Bank.SERVICE.query("all", All.class);
+        Handlers<?, ?> handlers = Place.HEAP
+                .handlers(service)
+                .onQuery(All.class, (bank, all) -> List.of("" + pending.get().join()));
+        try (TestCluster cluster = TestCluster.start(1, options(handlers))) {
+            ServiceClient bank = service.of(cluster.member(0));
+            pending.set(bank.awaitAsync(new Balance("a"), Optional::isPresent));
+
+            assertThatThrownBy(() -> bank.read(new All())).isInstanceOf(IllegalStateException.class);
         }
     }
 }

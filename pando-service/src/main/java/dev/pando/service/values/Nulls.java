@@ -45,6 +45,9 @@ public final class Nulls {
     }
 
     private static void checkPart(@Nullable Object part, Component component) {
+        if (part instanceof String || part instanceof Number) {
+            return; // testing the commonest values for the interfaces below would be slow
+        }
         if (part == null) {
             requireMark(component);
         } else if (part instanceof Optional<?> optional) {
