@@ -97,8 +97,25 @@ final class FleetMembershipTest {
 
     /** Returns what a host reports once it has reached the quorum, but before the metadata lists it. */
     private static HostInfo beforeEnrolment(HostInfo host) {
-        List<String> others = host.neighbours().stream().filter(address -> !address.equals(host.address())).toList();
-        return new HostInfo(host.address(), host.id(), host.electionTimeoutMs(), host.lineage(), /* isEnrolled= */ false, host.problem(), host.hasQuorum(), others, host.zone(), host.condition(), host.replicas(), host.freeSlots(), host.extension(), host.secondExtension(), host.certificates());
+        List<String> others = host.neighbours().stream()
+                .filter(address -> !address.equals(host.address()))
+                .toList();
+        return new HostInfo(
+                host.address(),
+                host.id(),
+                host.electionTimeoutMs(),
+                host.lineage(),
+                /* isEnrolled= */ false,
+                host.problem(),
+                host.hasQuorum(),
+                others,
+                host.zone(),
+                host.condition(),
+                host.replicas(),
+                host.freeSlots(),
+                host.extension(),
+                host.secondExtension(),
+                host.certificates());
     }
 
     @Test

@@ -1,9 +1,8 @@
 package dev.pando.bench.service;
 
-import dev.pando.Machine;
+import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.bench.service.Sales.Receipt;
 import dev.pando.bench.service.Sales.Sell;
 import dev.pando.service.Handlers;
 import dev.pando.service.ServiceClient;
@@ -28,11 +27,12 @@ final class Rates {
 
     private long submitted;
 
-    private record Subject(String name, Function<Sell, CompletableFuture<Receipt>> submit) {}
+    private record Subject(String name, Function<Sell, CompletableFuture<?>> submit) {}
 
-    private Rates(Machine<Sell, Receipt> byHand, ServiceClient service) {
+    private Rates(Member leader, ServiceClient service) {
         subjects = List.of(
-                new Subject("by hand", byHand::submitAsync),
+                new Subject("by hand", leader.machine(SalesMachine.TYPE)::submitAsync),
+                new Subject("by hand, one type", leader.machine(SalesMachine.ONLY_SELL)::submitAsync),
                 new Subject("service", service::submitAsync),
                 new Subject("service with keys", sell -> service.withKey("request-" + submitted)
                         .submitAsync(sell)));
@@ -40,16 +40,17 @@ final class Rates {
 
     static void run(Path scratch) throws IOException {
         Handlers<Sales, Sales> handlers = Sales.asService(Duration.ofSeconds(1));
-        RaftOptions options = handlers.register(Raft.options()).machine(SalesMachine.TYPE, SalesMachine::new);
+        RaftOptions options = handlers.register(Raft.options())
+                .machine(SalesMachine.TYPE, () -> new SalesMachine<>(Sales::handle))
+                .machine(SalesMachine.ONLY_SELL, () -> new SalesMachine<>(Sales::sell));
         try (ThreeMembers members = new ThreeMembers(scratch, options)) {
-            Machine<Sell, Receipt> byHand = members.leader().machine(SalesMachine.TYPE);
-            new Rates(byHand, handlers.service().of(members.leader())).compare();
+            new Rates(members.leader(), handlers.service().of(members.leader())).compare();
         }
     }
 
     private void compare() {
         measure(16, ROUNDS / 3); // warm-up
-        measure(256, ROUNDS / 3);
+        measure(256, ROUNDS);
         System.out.printf("Medians of %d rounds. A ratio compares two turns of the same round.%n", ROUNDS);
         System.out.println("in flight  state machine      commands/s  ratio  quartiles");
         for (int inFlight : List.of(256, 16, 1)) {
@@ -73,7 +74,7 @@ final class Rates {
     }
 
     private double rateOfTurn(Subject subject, int inFlight) {
-        Queue<CompletableFuture<Receipt>> pending = new ArrayDeque<>();
+        Queue<CompletableFuture<?>> pending = new ArrayDeque<>();
         long before = submitted;
         long startNanos = System.nanoTime();
         while (System.nanoTime() - startNanos < TURN_NANOS) {

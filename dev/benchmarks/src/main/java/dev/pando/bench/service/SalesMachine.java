@@ -11,21 +11,31 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
+import java.util.function.BiFunction;
 
-/** {@link Sales} as a state machine written by hand. It has one kind of command, so its JSON needs no type names. */
-final class SalesMachine implements StateMachine<Sell, Receipt> {
-    static final MachineType<Sell, Receipt> TYPE =
-            new MachineType<>("by-hand", JsonCodec.of(Sell.class), JsonCodec.of(Receipt.class));
+/** {@link Sales} as a state machine written by hand. */
+final class SalesMachine<C, R> implements StateMachine<C, R> {
+    static final MachineType<Sales.Request, Sales.Response> TYPE =
+            new MachineType<>("by-hand", JsonCodec.of(Sales.Request.class), JsonCodec.of(Sales.Response.class));
+
+    /** The cheapest case: with one kind of command, the JSON needs no type names. */
+    static final MachineType<Sell, Receipt> ONLY_SELL =
+            new MachineType<>("only-sell", JsonCodec.of(Sell.class), JsonCodec.of(Receipt.class));
 
     private static final Codec<Saved> SNAPSHOTS = JsonCodec.of(Saved.class);
 
     private final Sales sales = new Sales();
+    private final BiFunction<Sales, C, R> handler;
 
     record Saved(Map<String, Long> sold, long receipts) {}
 
+    SalesMachine(BiFunction<Sales, C, R> handler) {
+        this.handler = handler;
+    }
+
     @Override
-    public Receipt apply(CommandContext context, Sell sell) {
-        return sales.sell(sell);
+    public R apply(CommandContext context, C command) {
+        return handler.apply(sales, command);
     }
 
     @Override
