@@ -226,7 +226,11 @@ final class Oracle {
                     host + " has left the working " + left + " for " + entered + ", which was rebuilt from a copy of "
                             + entered.original));
         }
-        if (left.root() != entered.root() && hasUndeletedGroup(left) && hasUndeletedGroup(entered)) {
+        if (left.predecessor != null && !hasUndeletedGroup(left)) {
+            left.root().joinedWhileEmpty.add(entered.root());
+        }
+        boolean isRelated = left.root() == entered.root() || left.root().joinedWhileEmpty.contains(entered.root());
+        if (!isRelated && hasUndeletedGroup(left) && hasUndeletedGroup(entered)) {
             site.violated(new Violation(
                     "FleetsStayApart",
                     host + " has moved from " + left + " to the unrelated " + entered

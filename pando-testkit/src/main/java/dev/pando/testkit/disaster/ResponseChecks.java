@@ -126,11 +126,18 @@ final class ResponseChecks {
         for (OperatedHost other : site.hosts(OperatedHost::isUp)) {
             long since = oracle.reachesReplicaSince(host, other, successor);
             boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
-            if (knowsAddress && hadTime(call, host, since) && !oracle.isInOpenConflict(host)) {
+            // After a move, only the two hosts with one id have the alarm, but all hosts of both sides serve.
+            boolean isAlarmRaised = oracle.isInOpenConflict(host) || (oracle.isInOpenConflict(other) && isCopyOfExistingHost(other));
+            if (knowsAddress && hadTime(call, host, since) && !isAlarmRaised) {
                 return Optional.of("the host could reach " + other + ", which runs the successor");
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean isCopyOfExistingHost(OperatedHost copy) {
+        OperatedHost original = copy.directory.original;
+        return original != null && original.directory.hostId == copy.directory.hostId;
     }
 
     /** Returns why a cluster must have its own writes; empty if the operator has undermined their quorum. */
@@ -142,6 +149,7 @@ final class ResponseChecks {
         OperatedHost original = host.directory.original;
         if (original == null
                 || original.directory.hostId != host.directory.hostId
+                || isCopyOfExistingHost(original) // two copies at new addresses may not know of each other
                 || oracle.confirmations.has(Confirmations.Kind.UNFENCE)
                 || oracle.confirmations.has(Confirmations.Kind.GIVE_UP_OLD)
                 || oracle.isInOpenConflict(host)) {

@@ -6,8 +6,10 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.MemberRemedy;
 import dev.pando.testkit.fault.OperatorCheck;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ final class StopCauses {
     private final Site site;
     private final RecoveryOracle oracle;
 
+    /** The recovered clusters whose original seemed to run when an old member raised the alarm. */
+    private final Set<Generation> seemingCopies = new HashSet<>();
+
     StopCauses(Site site, RecoveryOracle oracle) {
         this.site = site;
         this.oracle = oracle;
@@ -31,13 +36,28 @@ final class StopCauses {
     boolean hasCause(Status status, Alarm alarm) {
         Generation own = oracle.generation(status.cluster());
         List<Generation> rivals = oracle.namedIn(alarm.message(), own);
+        rivals.forEach(rival -> noteIfOriginalSeemsAlive(rival, own));
         return alarm.kind() == Alarm.Kind.RECOVERY_CONFLICT
                 && !rivals.isEmpty()
                 && rivals.stream().allMatch(rival -> mayConflict(own, rival) || mayConflict(rival, own));
     }
 
-    private static boolean mayConflict(Generation successor, Generation predecessor) {
-        return successor.hasOriginalReturned(predecessor) && !successor.gaveUpAtRecovery(predecessor);
+    /** If the network hides that the original has just stopped, an old member's connection to it stays open for a while. */
+    private void noteIfOriginalSeemsAlive(Generation successor, Generation predecessor) {
+        Generation recovered = successor.recoveredFrom(predecessor);
+        long sinceNanos = site.world.nowNanos() - SEARCH_TIMEOUTS * site.electionTimeoutNanos;
+        if (recovered == null || site.isConnectedSince(sinceNanos)) {
+            return;
+        }
+        MemberId original = Objects.requireNonNull(recovered.recovery).recovered().id();
+        if (predecessor.hasRunSince(original, sinceNanos)) {
+            seemingCopies.add(recovered);
+        }
+    }
+
+    private boolean mayConflict(Generation successor, Generation predecessor) {
+        boolean seemsCopied = successor.hasOriginalReturned(predecessor) || seemingCopies.contains(successor.recoveredFrom(predecessor));
+        return seemsCopied && !successor.gaveUpAtRecovery(predecessor);
     }
 
     /** Checks a member of a cluster that has stopped by itself, for the first time with this data. */
