@@ -15,6 +15,7 @@ nav:
       - guide/services.md
       - guide/concepts.md
       - guide/log.md
+      - guide/sqlite.md
       - guide/state-machines.md
       - guide/application-code.md
       - guide/upgrading-applications.md

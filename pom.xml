@@ -32,6 +32,7 @@
     <module>pando-recipes</module>
     <module>pando-rocksdb</module>
     <module>pando-service</module>
+    <module>pando-sqlite</module>
     <module>pando-micrometer</module>
     <module>pando-http</module>
     <module>pando-cli</module>
@@ -163,6 +164,11 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-service</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-sqlite</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

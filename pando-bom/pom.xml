@@ -60,6 +60,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pando</groupId>
+        <artifactId>pando-sqlite</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
         <artifactId>pando-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

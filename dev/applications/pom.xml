@@ -64,6 +64,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-sqlite</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
       <scope>test</scope>
     </dependency>

@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-sqlite</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
       <scope>test</scope>
     </dependency>

@@ -34,6 +34,10 @@
       <artifactId>pando-service</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-sqlite</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <version>2.0.17</version>

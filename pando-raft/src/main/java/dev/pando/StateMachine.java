@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The application's replicated state and the deterministic logic that updates it. Each member has its own instance, and
@@ -139,6 +140,17 @@ public interface StateMachine<C, R> {
      */
     default long nextDeadlineMs() {
         return NO_DEADLINE;
+    }
+
+    /**
+     * Returns the {@linkplain MachineType#withVersion version} at which the state must be converted next, or empty (the
+     * default). Once that version is active, {@link #onDeadline} is due at once, so the conversion need not wait for a
+     * command. This method is called like {@link #nextDeadlineMs}.
+     *
+     * @since 0.5
+     */
+    default OptionalInt nextMigration() {
+        return OptionalInt.empty();
     }
 
     /**

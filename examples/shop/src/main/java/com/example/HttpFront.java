@@ -20,6 +20,7 @@ import dev.pando.Member;
 import dev.pando.QuotaExceededException;
 import dev.pando.RaftException;
 import dev.pando.service.Command;
+import dev.pando.service.Service;
 import dev.pando.service.ServiceClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,9 +45,9 @@ public final class HttpFront implements AutoCloseable {
     private record Shortage(String error, long available) {}
 
     /** Starts to serve on a loopback port. A request blocks while it waits, so the executor must not queue others. */
-    public HttpFront(Member member, int port, Executor executor) throws IOException {
+    public HttpFront(Member member, Service service, int port, Executor executor) throws IOException {
         this.member = member;
-        this.shop = Shop.SERVICE.of(member);
+        this.shop = service.of(member);
         this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
         member.setAttribute("url", url());
         server.createContext("/", this::handle);

@@ -3,6 +3,7 @@ package com.example;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.service.Handlers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,8 @@ import java.util.concurrent.Executors;
 public final class Main {
     private static final List<String> INSTANCES = List.of("1", "2", "3");
     private static final List<String> PEERS = List.of("127.0.0.1:10241", "127.0.0.1:10242", "127.0.0.1:10243");
+    private static final boolean USES_SQLITE = Boolean.getBoolean("sqlite");
+    private static final Handlers<?, ?> HANDLERS = USES_SQLITE ? SqlShop.HANDLERS : HeapShop.HANDLERS;
 
     private Main() {}
 
@@ -37,10 +40,11 @@ public final class Main {
         String name = "Instance " + instance;
         System.out.println(
                 name + " is starting in process " + ProcessHandle.current().pid());
-        RaftOptions options = Raft.options().peers(PEERS).dataDir(Path.of("data", "shop-" + instance));
-        try (Member member = HeapShop.HANDLERS.register(options).run(PEERS.get(instance - 1));
-                HttpFront front = new HttpFront(member, 8080 + instance, executor)) {
-            Outbox.deliver(member, email -> System.out.println(name + " sends " + email));
+        RaftOptions options =
+                Raft.options().peers(PEERS).dataDir(Path.of("data", (USES_SQLITE ? "sqlite-" : "shop-") + instance));
+        try (Member member = HANDLERS.register(options).run(PEERS.get(instance - 1));
+                HttpFront front = new HttpFront(member, Shop.SERVICE, 8080 + instance, executor)) {
+            Outbox.deliver(member, Shop.SERVICE, email -> System.out.println(name + " sends " + email));
             System.out.println(name + " serves " + front.url());
             member.closed().join();
         } catch (IOException | RuntimeException e) {

@@ -126,7 +126,7 @@ final class Declarations {
     }
 
     /** Returns the declaration of an exception's class or of its nearest superclass, or null if there is none. */
-    @Nullable ErrorType errorOf(Exception thrown) {
+    @Nullable ErrorType errorOf(Throwable thrown) {
         for (Class<?> type = thrown.getClass(); type != null; type = type.getSuperclass()) {
             if (byClass.get(type) instanceof ErrorType error) {
                 return error;

@@ -67,7 +67,7 @@ final class ErrorType implements Declarations.Declared {
     }
 
     /** Copies the fields, because they may refer to the state. */
-    Outcome.Failure toOutcome(Exception error) {
+    Outcome.Failure toOutcome(Throwable error) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         parts.forEach((field, part) ->
                 fields.put(field, part.json().copy(part.property().read(error))));

@@ -19,7 +19,15 @@ sealed interface Outcome {
          */
         final transient byte @Nullable [] frozen;
 
+        /** See {@link Store#schemaChecksum}. Callers do not decode it. */
+        final transient int schema;
+
         Result(String name, @Nullable Object value, byte @Nullable [] frozen) {
+            this(name, value, frozen, 0);
+        }
+
+        Result(String name, @Nullable Object value, byte @Nullable [] frozen, int schema) {
+            this.schema = schema;
             this.name = name;
             this.value = value;
             this.frozen = frozen;

@@ -65,6 +65,9 @@ final class OutcomeJson {
             writeType(result.name, out);
             RequestType request = (RequestType) Objects.requireNonNull(declarations.named(result.name));
             request.result().write(result.value, out);
+            if (result.schema != 0) {
+                out.writeNumberField("schema", result.schema);
+            }
         } else if (outcome instanceof Outcome.Failure failure) {
             writeType(failure.name(), out);
             writeFields(failure, out);

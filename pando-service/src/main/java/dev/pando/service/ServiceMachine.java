@@ -38,8 +38,17 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
 
     abstract KeyTable keys();
 
+    /** See {@link Store#migrate}. */
+    void migrate(CommandContext context) {}
+
+    /** See {@link Store#schemaChecksum}. */
+    int schemaChecksum() {
+        return 0;
+    }
+
     @Override
     public final Outcome apply(CommandContext context, Command<?> command) {
+        migrate(context);
         if (command instanceof CommandCodec.Keyed keyed) {
             return applyOnce(context, keyed.key(), keyed.command());
         }
@@ -75,12 +84,12 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
         requireActiveVersion(type, command, context);
         Store.Work<W, Outcome> work = state -> {
             Object value = handlers.ofCommand(type).handle(state, command, context);
-            return new Outcome.Result(type.name(), value, type.result().freeze(value));
+            return new Outcome.Result(type.name(), value, type.result().freeze(value), schemaChecksum());
         };
         try {
             return update(context, work);
-        } catch (CommandRejectedException e) {
-            throw e;
+        } catch (CommandRejectedException e) { // a store may take a declared error for a rejection, by its cause
+            return Optional.ofNullable(e.getCause()).flatMap(this::failureOf).orElseThrow(() -> e);
         } catch (Exception e) {
             return failureOf(e).orElseThrow(() -> unexpected(type, e));
         }
@@ -107,7 +116,7 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
     }
 
     /** Returns the outcome of a declared error, or empty for any other exception. */
-    private Optional<Outcome> failureOf(Exception thrown) {
+    private Optional<Outcome> failureOf(Throwable thrown) {
         return Optional.ofNullable(service.declarations().errorOf(thrown)).map(error -> error.toOutcome(thrown));
     }
 
@@ -123,6 +132,7 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
 
     @Override
     public final void onDeadline(CommandContext context) {
+        migrate(context);
         keys().expire(context.timeMs());
         Handlers.Deadlines<W, V> deadlines = handlers.deadlines();
         if (deadlines == null || applicationDeadlineMs() > context.timeMs()) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,8 @@ public interface Store<W, V> extends AutoCloseable {
     /**
      * Runs a command or a deadline. If the work throws, the store undoes its changes and rethrows the exception.
      *
-     * @throws CommandRejectedException if the store rejects the changes, as it would on every member
+     * @throws CommandRejectedException if the store rejects the changes, as it would on every member. If its cause is a
+     *     declared error, the caller receives that instead
      */
     <T> T update(CommandContext context, Work<W, T> work) throws Exception;
 
@@ -54,6 +56,24 @@ public interface Store<W, V> extends AutoCloseable {
 
     /** Creates or replaces some records, and deletes others. */
     void writeRecords(Map<String, byte[]> written, List<String> deleted);
+
+    /** Returns the version of the first migration that has not run, or empty (the default) if there is none. */
+    default OptionalInt nextMigration() {
+        return OptionalInt.empty();
+    }
+
+    /** Returns the version of the last migration, which the service must have reached; 0 by default. */
+    default int lastMigration() {
+        return 0;
+    }
+
+    /** Runs the migrations whose version is active. The service calls this method before each command and deadline. */
+    default void migrate(CommandContext context) {}
+
+    /** Returns a checksum of the migrations that have run, which members compare with each result; 0 for none. */
+    default int schemaChecksum() {
+        return 0;
+    }
 
     void endBatch();
 

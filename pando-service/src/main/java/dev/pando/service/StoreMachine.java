@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -32,6 +33,12 @@ final class StoreMachine<W, V> extends ServiceMachine<W, V>
         Store<W, V> store =
                 Objects.requireNonNull(factory.apply(context), "The factory returned null instead of a store.");
         context.closeIfFactoryFails(store);
+        int version = handlers.service().type().version();
+        if (store.lastMigration() > version) {
+            throw new IllegalStateException("Migration " + store.lastMigration() + " would never run, because "
+                    + handlers.service() + " has version " + version + ". Add .version(" + store.lastMigration()
+                    + ") to the Service.");
+        }
         return new StoreMachine<>(handlers, store);
     }
 
@@ -58,6 +65,21 @@ final class StoreMachine<W, V> extends ServiceMachine<W, V>
     @Override
     EncodedOutcome readNow(Query<?> query) {
         return Objects.requireNonNull(ConcurrentQueryable.super.read(query));
+    }
+
+    @Override
+    public OptionalInt nextMigration() {
+        return store.nextMigration();
+    }
+
+    @Override
+    void migrate(CommandContext context) {
+        store.migrate(context);
+    }
+
+    @Override
+    int schemaChecksum() {
+        return store.schemaChecksum();
     }
 
     @Override

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.example.HeapShop;
 import com.example.HttpFront;
 import com.example.Outbox;
+import com.example.Shop;
 import com.example.Shop.Email;
+import com.example.SqlShop;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
+import dev.pando.service.Handlers;
 import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
@@ -20,10 +23,17 @@ import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /** One instance of {@code examples/shop} in a JVM of its own, through all restarts. The test's thread controls it. */
 final class ShopProcess {
@@ -43,12 +53,70 @@ final class ShopProcess {
     private final ProcessBuilder builder;
     private Process process;
 
+    /** The code that an instance runs. */
+    enum Release {
+        HEAP,
+        SQLITE,
+        SQLITE_MIGRATED;
+
+        /** Marks the orders that precede it, so the tables differ unless all members run it at one place in the log. */
+        private static final String MIGRATION =
+                "ALTER TABLE orders ADD COLUMN token; UPDATE orders SET token = random()";
+
+        Handlers<?, ?> handlers() {
+            return switch (this) {
+                case HEAP -> HeapShop.HANDLERS;
+                case SQLITE -> SqlShop.HANDLERS;
+                case SQLITE_MIGRATED ->
+                    SqlShop.handlers(Shop.SERVICE.version(1), SqlShop.DATABASE.migration(1, MIGRATION));
+            };
+        }
+    }
+
     ShopProcess(Path directory, List<String> peers, String address, String url) throws IOException {
         this.url = url;
         this.directory = Files.createDirectory(directory);
         this.builder = ChildJvm.builder(FLAGS, Child.class, directory.toString(), String.join(",", peers), address, url)
                 .redirectError(Redirect.appendTo(directory.resolve("log").toFile()));
         Files.createFile(directory.resolve(EMAILS));
+    }
+
+    /** Chooses the release for the next start. */
+    void install(Release release) {
+        builder.environment().put("RELEASE", release.name());
+    }
+
+    /** Leaves the stopped instance an empty data directory. */
+    void wipe() throws IOException {
+        Files.move(directory.resolve("data"), directory.resolve("lost"));
+    }
+
+    /** Returns the schema and all rows of the killed instance's live database, which is the one with a write-ahead log. */
+    List<String> dump() throws IOException, SQLException {
+        Path log;
+        try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
+            log = files.filter(file -> file.endsWith("data.db-wal")).findAny().orElseThrow();
+        }
+        try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + log.resolveSibling("data.db"))) {
+            List<String> dump = rows(db, "SELECT sql FROM sqlite_schema");
+            for (String table : rows(db, "SELECT name FROM sqlite_schema WHERE type = 'table'")) {
+                dump.addAll(rows(db, "SELECT '" + table + "', * FROM " + table));
+            }
+            return dump;
+        }
+    }
+
+    private static List<String> rows(Connection db, String sql) throws SQLException {
+        List<String> rows = new ArrayList<>();
+        ResultSet result = db.createStatement().executeQuery(sql);
+        while (result.next()) {
+            StringJoiner row = new StringJoiner("|");
+            for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                row.add(result.getString(i));
+            }
+            rows.add(row.toString());
+        }
+        return rows;
     }
 
     void start() throws IOException {
@@ -96,10 +164,13 @@ final class ShopProcess {
                     .compaction(situation -> situation.entries() >= 40)
                     .dataDir(directory.resolve("data"))
                     .peers(args[1]);
-            Member member = HeapShop.HANDLERS.register(options).run(args[2]);
+            System.setProperty("org.sqlite.tmpdir", directory.toString()); // a killed process leaves its native library
+            Handlers<?, ?> handlers = Release.valueOf(System.getenv("RELEASE")).handlers();
+            Member member = handlers.register(options).run(args[2]);
             long snapshotIndex = member.status().vitals().storage().snapshotIndex();
-            Outbox.deliver(member, email -> send(email, directory.resolve(EMAILS)));
-            HttpFront front = new HttpFront(member, URI.create(args[3]).getPort(), Executors.newCachedThreadPool());
+            Outbox.deliver(member, handlers.service(), email -> send(email, directory.resolve(EMAILS)));
+            HttpFront front = new HttpFront(
+                    member, handlers.service(), URI.create(args[3]).getPort(), Executors.newCachedThreadPool());
             member.awaitReady(RealClock.TIMEOUT);
             toTest.println(READY + snapshotIndex);
 

@@ -1,6 +1,7 @@
 package dev.pando.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.example.Shop;
 import com.example.Shop.Order;
@@ -10,6 +11,7 @@ import com.example.Shop.Stock;
 import com.example.Shop.Unsent;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.PandoClient;
+import dev.pando.applications.ShopProcess.Release;
 import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
@@ -29,7 +31,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,6 +55,9 @@ final class ShopTest {
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();
 
+    @TempDir
+    Path directory;
+
     private final List<ShopProcess> shops = new ArrayList<>();
     private final ExecutorService customers = Executors.newFixedThreadPool(6);
     private final HttpClient http =
@@ -63,17 +67,18 @@ final class ShopTest {
     private final Map<Integer, Reply> replies = new ConcurrentHashMap<>();
 
     private List<String> peers;
+    private int rounds;
     private int restartsFromSnapshots;
 
     private record Reply(int status, String body) {}
 
-    @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
+    private void start(Release release) throws IOException {
         peers = List.of(ports.address(), ports.address(), ports.address());
         for (String address : peers) {
             Path own = directory.resolve("shop-" + shops.size());
             ShopProcess shop = new ShopProcess(own, peers, address, "http://" + ports.address());
             shops.add(shop);
+            shop.install(release);
             shop.start();
         }
         for (ShopProcess shop : shops) {
@@ -89,10 +94,44 @@ final class ShopTest {
 
     @Test
     void killsAndRepeatedKeysLeaveEveryOrderOnceAndLoseNoEmail() throws Exception {
-        for (int round = 0; round < KILLS; round++) {
-            restock(round);
-            killUnderLoad(round);
+        start(Release.HEAP);
+        killInTurn(KILLS);
+        checkAll();
+    }
+
+    @Test
+    void killsAWipedDiskAndARollingMigrationLeaveEqualDatabases() throws Exception {
+        assumeTrue(KILLS > 1, "The short form has no time for a second shop.");
+        start(Release.SQLITE);
+        killInTurn(KILLS / 3);
+        killUnderLoad(leader(), /* wipes= */ true);
+        killInTurn(KILLS / 3);
+        for (int i = 0; i < shops.size(); i++) {
+            shops.get(i).install(Release.SQLITE_MIGRATED);
+            killUnderLoad(i, /* wipes= */ false);
         }
+        killInTurn(KILLS - 2 * (KILLS / 3));
+        checkAll();
+
+        for (ShopProcess shop : shops) {
+            get(shop, "/stock/tea"); // a linearizable read, so the instance has applied the last command
+        }
+        shops.forEach(ShopProcess::kill);
+        List<String> dump = shops.get(0).dump();
+        assertThat(dump)
+                .anyMatch(row -> row.matches("orders\\|1\\|.*\\|-?\\d+"))
+                .anyMatch(row -> row.matches("orders.*\\|null"));
+        assertThat(shops.get(1).dump()).isEqualTo(dump);
+        assertThat(shops.get(2).dump()).isEqualTo(dump);
+    }
+
+    private void killInTurn(int kills) throws Exception {
+        for (int i = 0; i < kills; i++) {
+            killUnderLoad((leader() + rounds % 2) % shops.size(), /* wipes= */ false);
+        }
+    }
+
+    private void checkAll() throws Exception {
         List<Order> orders = acknowledgedOrders();
         for (ShopProcess shop : shops) {
             checkState(shop, orders);
@@ -106,7 +145,7 @@ final class ShopTest {
         }
         System.out.printf(
                 "%d kills, %d restarts from a snapshot, %d customers, %d orders, %d emails%n",
-                KILLS, restartsFromSnapshots, replies.size(), orders.size(), emails);
+                rounds, restartsFromSnapshots, replies.size(), orders.size(), emails);
     }
 
     private void restock(int round) throws Exception {
@@ -116,12 +155,17 @@ final class ShopTest {
         }
     }
 
-    private void killUnderLoad(int round) throws Exception {
-        int victimIndex = (leader() + round % 2) % shops.size();
+    private void killUnderLoad(int victimIndex, boolean wipes) throws Exception {
+        int round = rounds;
+        rounds++;
+        restock(round);
         ShopProcess victim = shops.get(victimIndex);
         List<Future<?>> load = startCustomers(round, 0, 1, 2);
         Await.result("orders before the kill", load.get(CUSTOMERS_PER_KILL / 3));
         victim.kill();
+        if (wipes) {
+            victim.wipe();
+        }
         Await.result("orders after the kill", load.get(CUSTOMERS_PER_KILL * 2 / 3));
         victim.start();
         load.forEach(customer -> Await.result("an order", customer));
@@ -189,7 +233,7 @@ final class ShopTest {
         }
         assertThat(get(shop, "/orders/" + (orders.size() + 1)).status()).isEqualTo(404);
         long sold = orders.stream().mapToLong(Order::count).sum();
-        assertThat(get(shop, "/stock/tea")).isEqualTo(found(new Stock("tea", (long) KILLS * STOCK_PER_KILL - sold)));
+        assertThat(get(shop, "/stock/tea")).isEqualTo(found(new Stock("tea", (long) rounds * STOCK_PER_KILL - sold)));
     }
 
     /** Returns the number of emails, including duplicates. */

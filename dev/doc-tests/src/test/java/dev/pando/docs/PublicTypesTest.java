@@ -20,6 +20,7 @@ final class PublicTypesTest {
             "pando-recipes/src/main/java/dev/pando/recipes",
             "pando-rocksdb/src/main/java/dev/pando/rocksdb",
             "pando-service/src/main/java/dev/pando/service",
+            "pando-sqlite/src/main/java/dev/pando/sqlite",
             "pando-http/src/main/java/dev/pando/http",
             "pando-micrometer/src/main/java/dev/pando/micrometer",
             "pando-testkit/src/main/java/dev/pando/testkit");

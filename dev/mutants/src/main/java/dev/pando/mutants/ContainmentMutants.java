@@ -50,8 +50,8 @@ final class ContainmentMutants {
                     "A state machine is told of a deadline that is not due.",
                     RAFT.edit(
                             "runtime/statemachine/HostedMachine",
-                            "deadlineMs <= context.timeMs() && dueMs(context.index()) <= context.timeMs();",
-                            "dueMs(context.index()) - 1_000 <= context.timeMs();")),
+                            "mayBeDue && dueMs(context.index(), context::activeVersion) <= context.timeMs();",
+                            "dueMs(context.index(), context::activeVersion) - 1_000 <= context.timeMs();")),
             Mutant.of(
                     "idle-cluster-writes",
                     "The leader records the time in the log although there is no deadline.",

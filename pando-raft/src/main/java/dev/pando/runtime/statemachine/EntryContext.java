@@ -95,7 +95,7 @@ final class EntryContext implements CommandContext {
         return activeVersion();
     }
 
-    private int activeVersion() {
+    int activeVersion() {
         return Objects.requireNonNull(catalogs).versionAt(machine, index);
     }
 

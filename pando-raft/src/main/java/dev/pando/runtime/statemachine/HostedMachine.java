@@ -29,7 +29,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps an application's state machine with its codecs and command context. Runs on the state machine loop. */
@@ -57,6 +59,9 @@ final class HostedMachine<C, R> {
 
     /** The state machine's next deadline, as of its last change. Read by any thread. */
     private volatile long deadlineMs = StateMachine.NO_DEADLINE;
+
+    /** The version whose activation makes a deadline due, as of the last change. Read by any thread. */
+    private volatile OptionalInt migration = OptionalInt.empty();
 
     /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
     private boolean hasState;
@@ -196,8 +201,10 @@ final class HostedMachine<C, R> {
     }
 
     /** Returns when the next deadline is due for the entry at an index, after any postponement. Called by any thread. */
-    long dueMs(long index) {
-        return postponed == null ? deadlineMs : postponed.dueMs(id, index, deadlineMs);
+    long dueMs(long index, IntSupplier activeVersion) {
+        OptionalInt next = migration;
+        long setMs = next.isPresent() && next.getAsInt() <= activeVersion.getAsInt() ? 0 : deadlineMs;
+        return postponed == null ? setMs : postponed.dueMs(id, index, setMs);
     }
 
     InstanceRecord record() {
@@ -363,7 +370,8 @@ final class HostedMachine<C, R> {
         record.markUsed();
         hasState = true;
         changes++;
-        wasDeadlineDue = deadlineMs <= context.timeMs() && dueMs(context.index()) <= context.timeMs();
+        boolean mayBeDue = deadlineMs <= context.timeMs() || migration.isPresent();
+        wasDeadlineDue = mayBeDue && dueMs(context.index(), context::activeVersion) <= context.timeMs();
         if (wasDeadlineDue) {
             calls.moveTo(MachineCall.ON_DEADLINE);
             machine.onDeadline(context);
@@ -373,6 +381,11 @@ final class HostedMachine<C, R> {
     /** Asks the state machine for its next deadline. Any exception comes from the state machine. */
     private void refreshDeadline() {
         deadlineMs = call(MachineCall.NEXT_DEADLINE, () -> Failures.callApplication(machine::nextDeadlineMs));
+        migration = call(MachineCall.NEXT_DEADLINE, () -> Failures.callApplication(this::askForMigration));
+    }
+
+    private OptionalInt askForMigration() {
+        return Objects.requireNonNull(machine.nextMigration(), "nextMigration() returned null.");
     }
 
     /** Like {@link #refreshDeadline}, within the call that has changed the state. */
@@ -381,6 +394,10 @@ final class HostedMachine<C, R> {
         long next = machine.nextDeadlineMs();
         if (next != deadlineMs) {
             deadlineMs = next;
+        }
+        OptionalInt nextMigration = askForMigration();
+        if (!nextMigration.equals(migration)) {
+            migration = nextMigration;
         }
     }
 

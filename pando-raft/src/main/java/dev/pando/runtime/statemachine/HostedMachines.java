@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.RegisteredMachine;
 import dev.pando.core.SnapshotPoint;
@@ -352,6 +353,15 @@ final class HostedMachines {
         if (machine != null && loader.isOutdated(machine.type(), index)) {
             loader.haltAsOutdated(machine.type(), index);
         }
+    }
+
+    /** Returns a state machine's version in the latest applied configuration. Called by any thread. */
+    int activeVersionOf(MachineType<?, ?> type) {
+        return configuration.machines().stream()
+                .filter(entry -> entry.name().equals(type.name()))
+                .mapToInt(CatalogEntry::version)
+                .findAny()
+                .orElse(0);
     }
 
     CatalogHistory catalogs() {

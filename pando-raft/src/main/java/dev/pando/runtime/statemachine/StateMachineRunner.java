@@ -289,7 +289,7 @@ public final class StateMachineRunner
     Map<Integer, Long> deadlines() {
         Map<Integer, Long> deadlines = new TreeMap<>();
         for (HostedMachine<?, ?> machine : machines.all()) {
-            long deadlineMs = machine.dueMs(Long.MAX_VALUE);
+            long deadlineMs = machine.dueMs(Long.MAX_VALUE, () -> machines.activeVersionOf(machine.type()));
             if (deadlineMs != StateMachine.NO_DEADLINE && halts.of(machine.id()) == null) {
                 deadlines.put(machine.id(), deadlineMs);
             }

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,9 @@ final class Instance<C, R> {
     /** Handles a due deadline, then applies the entry's command if it has one. */
     CallOutcome applyInBatch(Step step) {
         CommandContext context = step.context();
-        CallOutcome timer = nextDeadlineMs() <= context.timeMs() ? onDeadline(context) : CallOutcome.NOTHING;
+        boolean migrates = nextMigration().stream().anyMatch(version -> version <= step.version());
+        CallOutcome timer =
+                migrates || nextDeadlineMs() <= context.timeMs() ? onDeadline(context) : CallOutcome.NOTHING;
         byte[] command = step.command();
         return command == null || timer.thrown() != null ? timer : apply(context, command);
     }
@@ -112,6 +115,10 @@ final class Instance<C, R> {
 
     private CallOutcome outcome(CallOutcome.Call<R> call) {
         return CallOutcome.of(call, subject.results());
+    }
+
+    OptionalInt nextMigration() {
+        return Check.THROWS.call(() -> "nextMigration()", machine::nextMigration);
     }
 
     long nextDeadlineMs() {

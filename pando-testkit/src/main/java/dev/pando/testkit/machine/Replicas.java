@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,11 @@ final class Replicas<C, R> {
         @Override
         public long nextDeadlineMs() {
             return index > lastIndex ? NO_DEADLINE : reporting(instance::nextDeadlineMs);
+        }
+
+        @Override
+        public OptionalInt nextMigration() {
+            return index > lastIndex ? OptionalInt.empty() : reporting(instance::nextMigration);
         }
 
         @Override

@@ -25,6 +25,10 @@ final class ThreeMembers implements AutoCloseable {
         members.add(options.dataDir(directory.resolve("c")).join("127.0.0.1:0", via));
     }
 
+    Path directory() {
+        return directory;
+    }
+
     Member leader() {
         return members.stream().filter(Member::isLeader).findFirst().orElseThrow();
     }

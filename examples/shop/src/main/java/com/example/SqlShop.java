@@ -1,0 +1,99 @@
+package com.example;
+
+import com.example.Shop.Email;
+import com.example.Shop.FindOrder;
+import com.example.Shop.FindStock;
+import com.example.Shop.NoSuchOrder;
+import com.example.Shop.Order;
+import com.example.Shop.OutOfStock;
+import com.example.Shop.Place;
+import com.example.Shop.Restock;
+import com.example.Shop.Sent;
+import com.example.Shop.Stock;
+import com.example.Shop.Unsent;
+import dev.pando.service.Handlers;
+import dev.pando.service.Service;
+import dev.pando.sqlite.Sqlite;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The shop's tables in SQLite, and its handlers. Pando runs each handler in a transaction, and closes its statements. */
+public final class SqlShop {
+    public static final Sqlite DATABASE = Sqlite.schema("""
+            CREATE TABLE stock (item TEXT PRIMARY KEY, available INTEGER NOT NULL CHECK (available >= 0));
+            CREATE TABLE orders (id INTEGER PRIMARY KEY, item TEXT REFERENCES stock, count INTEGER, customer TEXT);
+            CREATE TABLE outbox (id INTEGER PRIMARY KEY REFERENCES orders, recipient TEXT, text TEXT);
+            """);
+
+    public static final Handlers<Connection, Connection> HANDLERS = handlers(Shop.SERVICE, DATABASE);
+
+    private SqlShop() {}
+
+    /** A later release passes a service with a higher version, and a database with that version's migration. */
+    public static Handlers<Connection, Connection> handlers(Service service, Sqlite database) {
+        return service.onStore(database)
+                .onCommand(Restock.class, SqlShop::restock)
+                .onCommand(Place.class, SqlShop::place)
+                .onVoidCommand(Sent.class, (db, sent) -> run(db, "DELETE FROM outbox WHERE id = ?", sent.id()))
+                .onQuery(FindStock.class, (db, find) -> stockOf(db, find.item()))
+                .onQuery(FindOrder.class, SqlShop::findOrder)
+                .onQuery(Unsent.class, (db, unsent) -> oldestEmails(db));
+    }
+
+    private static Stock restock(Connection db, Restock restock) throws SQLException {
+        run(db, "INSERT OR IGNORE INTO stock (item, available) VALUES (?, 0)", restock.item());
+        run(db, "UPDATE stock SET available = available + ? WHERE item = ?", restock.count(), restock.item());
+        return stockOf(db, restock.item());
+    }
+
+    private static Order place(Connection db, Place place) throws SQLException {
+        long available = stockOf(db, place.item()).available();
+        if (available < place.count()) {
+            throw new OutOfStock(place.item(), available);
+        }
+        run(db, "UPDATE stock SET available = available - ? WHERE item = ?", place.count(), place.item());
+        String insert = "INSERT INTO orders (item, count, customer) VALUES (?, ?, ?) RETURNING id";
+        long id = run(db, insert, place.item(), place.count(), place.customer()).getLong("id");
+        String text = "You ordered " + place.count() + " x " + place.item() + ".";
+        run(db, "INSERT INTO outbox (id, recipient, text) VALUES (?, ?, ?)", id, place.customer(), text);
+        return new Order(id, place.item(), place.count(), place.customer());
+    }
+
+    private static Stock stockOf(Connection db, String item) throws SQLException {
+        ResultSet row = run(db, "SELECT available FROM stock WHERE item = ?", item);
+        boolean exists = row.next();
+        return new Stock(item, exists ? row.getLong("available") : 0);
+    }
+
+    private static Order findOrder(Connection db, FindOrder find) throws SQLException {
+        ResultSet row = run(db, "SELECT item, count, customer FROM orders WHERE id = ?", find.id());
+        boolean exists = row.next();
+        if (!exists) {
+            throw new NoSuchOrder(find.id());
+        }
+        return new Order(find.id(), row.getString("item"), row.getInt("count"), row.getString("customer"));
+    }
+
+    private static List<Email> oldestEmails(Connection db) throws SQLException {
+        List<Email> emails = new ArrayList<>();
+        ResultSet rows = run(db, "SELECT id, recipient, text FROM outbox ORDER BY id LIMIT 100");
+        while (rows.next()) {
+            emails.add(new Email(rows.getLong("id"), rows.getString("recipient"), rows.getString("text")));
+        }
+        return emails;
+    }
+
+    /** Runs a statement, and returns its rows if it has any. A library such as JDBI can replace this method. */
+    private static ResultSet run(Connection db, String sql, Object... arguments) throws SQLException {
+        PreparedStatement statement = db.prepareStatement(sql);
+        for (int i = 0; i < arguments.length; i++) {
+            statement.setObject(i + 1, arguments[i]);
+        }
+        statement.execute();
+        return statement.getResultSet();
+    }
+}

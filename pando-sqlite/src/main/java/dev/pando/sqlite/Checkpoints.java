@@ -1,0 +1,153 @@
+package dev.pando.sqlite;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.sqlite.ProgressHandler;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
+
+/**
+ * Copies the database for Pando's checkpoints, and bounds SQLite's write-ahead log, which grows while an older state is
+ * being read. Runs on the state machine thread, except for the copying.
+ */
+final class Checkpoints {
+    static final long LOG_LIMIT_BYTES = 64 << 20;
+
+    /** How long commands wait for the running queries. It is below the time after which a state machine is stuck. */
+    private static final int READER_WAIT_MS = 2_000;
+
+    private static final int BATCHES_PER_LOG_CHECK = 16;
+    private static final int STEPS_PER_INTERRUPT_CHECK = 10_000;
+    private static final int PAGES_PER_SYNC = 1_024;
+
+    private final Links links;
+    private final Path file;
+    private final Link writer;
+
+    private volatile boolean isCopying;
+
+    /** Whether the writer leaves the moving of the log to a checkpoint's task. */
+    private boolean isWriterExcused;
+
+    private long batches;
+
+    /** The size of the log at which commands next wait for the running queries. */
+    private long waitAtBytes = LOG_LIMIT_BYTES;
+
+    Checkpoints(Links links, Path file, Link writer) {
+        this.links = links;
+        this.file = file;
+        this.writer = writer;
+        writer.set("busy_timeout = " + READER_WAIT_MS);
+    }
+
+    /** Pins the state, and returns the task that copies it. */
+    Callable<Set<Path>> begin(Path target) {
+        Link source = links.openForReading(file);
+        try {
+            source.pin();
+        } catch (RuntimeException e) {
+            source.close();
+            throw e;
+        }
+        writer.set("wal_autocheckpoint = 0"); // until the task has moved the log
+        isWriterExcused = true;
+        isCopying = true;
+        return () -> {
+            try (source) {
+                copy(source, target);
+                catchUp(source);
+            } finally {
+                isCopying = false;
+            }
+            verify(target);
+            return Set.of();
+        };
+    }
+
+    /** Copies page by page. {@code VACUUM INTO} may renumber the rows of a table that has no integer primary key. */
+    private void copy(Link source, Path target) throws IOException {
+        long bytes = source.count("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size");
+        List<IOException> failures = new ArrayList<>();
+        try (RandomAccessFile written = new RandomAccessFile(target.toFile(), "rw")) {
+            DB.ProgressObserver syncing = (remaining, total) -> sync(written, failures);
+            int code = source.connection.getDatabase().backup("main", target.toString(), syncing, 0, 0, PAGES_PER_SYNC);
+            if (code != Codes.SQLITE_OK) {
+                throw DB.newSQLException(code, "the copy to " + target + " failed");
+            }
+            if (!failures.isEmpty()) {
+                throw failures.get(0);
+            }
+            if (written.length() != bytes) { // an empty file would pass for a valid database
+                throw new IOException(
+                        "SQLite has copied " + written.length() + " of " + bytes + " bytes to " + target + ".");
+            }
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+
+    /** One fsync of the whole copy would delay those of the Raft log. The driver's callback must not throw. */
+    private static void sync(RandomAccessFile written, List<IOException> failures) {
+        try {
+            written.getFD().sync();
+        } catch (IOException e) {
+            failures.add(e);
+        }
+    }
+
+    /** Moves the log that has grown during the copy into the database, so that no command has to. */
+    private void catchUp(Link source) {
+        try (Link mover = links.openForWriting(file)) {
+            mover.set("synchronous = OFF");
+            source.close();
+            mover.set("wal_checkpoint(PASSIVE)");
+        }
+    }
+
+    /** SQLite has no checksums, so only its structure can be verified. */
+    private void verify(Path target) throws SQLException {
+        try (Link copy = links.openCopy(target)) {
+            ProgressHandler.setHandler(copy.connection, STEPS_PER_INTERRUPT_CHECK, new ProgressHandler() {
+                @Override
+                protected int progress() {
+                    return Thread.currentThread().isInterrupted() ? 1 : 0;
+                }
+            });
+            copy.set("ignore_check_constraints = ON");
+            String finding =
+                    copy.query("PRAGMA quick_check(1)", row -> row.getString(1)).get(0);
+            if (!finding.equals("ok")) {
+                throw links.corruption(new SQLException(finding));
+            }
+        }
+    }
+
+    /**
+     * SQLite reuses its log only at a moment without readers, which overlapping queries never leave. No query begins
+     * while this method waits for that moment. If a query outlasts the wait, the next one comes at twice the size.
+     */
+    void limitWriteAheadLog() {
+        batches++;
+        if (isCopying || batches % BATCHES_PER_LOG_CHECK != 0) {
+            return;
+        }
+        if (isWriterExcused) {
+            writer.set("wal_autocheckpoint = 1000"); // SQLite's default
+            isWriterExcused = false;
+        }
+        long bytes = Path.of(file + "-wal").toFile().length();
+        if (bytes < LOG_LIMIT_BYTES) {
+            waitAtBytes = LOG_LIMIT_BYTES;
+        } else if (bytes >= waitAtBytes) {
+            writer.set("main.wal_checkpoint(TRUNCATE)");
+            waitAtBytes = 2 * bytes;
+        }
+    }
+}

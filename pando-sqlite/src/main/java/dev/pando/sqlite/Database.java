@@ -1,0 +1,31 @@
+package dev.pando.sqlite;
+
+import dev.pando.MachineContext;
+import java.nio.file.Path;
+import java.util.NavigableMap;
+
+/** The parts that work on one database file. */
+final class Database implements AutoCloseable {
+    final Writer writer;
+    final Readers readers;
+    final Migrations migrations;
+    final Checkpoints checkpoints;
+
+    private final Links links;
+
+    Database(MachineContext context, String name, NavigableMap<Integer, Migrations.Step> steps) {
+        Path file = context.directory().resolve(name);
+        links = new Links(context);
+        context.closeIfFactoryFails(links);
+        writer = new Writer(links, file);
+        migrations = new Migrations(writer, steps);
+        writer.link.run("CREATE TABLE IF NOT EXISTS pando_records (name TEXT PRIMARY KEY, value BLOB) WITHOUT ROWID");
+        readers = new Readers(links, file);
+        checkpoints = new Checkpoints(links, file, writer.link);
+    }
+
+    @Override
+    public void close() {
+        links.close();
+    }
+}

@@ -1,0 +1,35 @@
+package dev.pando.sqlite;
+
+import java.sql.SQLException;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+
+/** What an error of SQLite or its driver means for a replicated command. */
+enum Fault {
+    /** The data has caused it, on every member. SQL that does not compile has the same code. */
+    DATA,
+
+    /** The handler has misused SQLite or the driver. */
+    MISUSE,
+
+    CORRUPTION,
+
+    /** The member's disk, memory or locks have caused it, so other members may succeed. */
+    LOCAL;
+
+    static Fault of(SQLException error) {
+        if (!(error instanceof SQLiteException sqlite)) {
+            // The driver's native code reports a failed allocation without a code.
+            return String.valueOf(error.getMessage()).contains("Out of memory") ? LOCAL : MISUSE;
+        }
+        if (sqlite.getResultCode() == SQLiteErrorCode.SQLITE_CORRUPT_VTAB) {
+            return MISUSE; // a full-text index that was not kept in step with its content table
+        }
+        return switch (sqlite.getErrorCode()) {
+            case 1, 18, 19, 20 -> DATA; // ERROR, TOOBIG, CONSTRAINT, MISMATCH
+            case 6, 21, 25 -> MISUSE; // LOCKED by the same connection, MISUSE, RANGE
+            case 11, 26 -> CORRUPTION; // CORRUPT, NOTADB
+            default -> LOCAL;
+        };
+    }
+}

@@ -1,0 +1,123 @@
+package dev.pando.sqlite;
+
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConnection;
+
+/** A connection with the prepared statements of the store's own SQL. One thread uses it at a time. */
+final class Link implements AutoCloseable {
+    final SQLiteConnection connection;
+    final Links links;
+
+    private final Map<String, PreparedStatement> prepared = new HashMap<>();
+
+    interface Row<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    Link(SQLiteConnection connection, Links links) {
+        this.connection = connection;
+        this.links = links;
+    }
+
+    /** Runs a statement, and ignores any rows. */
+    void run(String sql, Object... arguments) {
+        try {
+            execute(sql, arguments);
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+
+    /** Like {@link #run}, for a statement that may fail because of the application. */
+    void execute(String sql, Object... arguments) throws SQLException {
+        try {
+            PreparedStatement statement = prepare(sql, arguments);
+            boolean hasRows = statement.execute();
+            if (hasRows) {
+                statement.getResultSet().close();
+            }
+        } catch (SQLException e) {
+            discard(sql);
+            throw e;
+        }
+    }
+
+    <T> List<T> query(String sql, Row<T> row, @Nullable Object... arguments) {
+        List<T> values = new ArrayList<>();
+        try (ResultSet rows = prepare(sql, arguments).executeQuery()) {
+            while (rows.next()) {
+                values.add(row.read(rows));
+            }
+            return values;
+        } catch (SQLException e) {
+            discard(sql);
+            throw links.failure(e);
+        }
+    }
+
+    long count(String sql) {
+        return query(sql, row -> row.getLong(1)).get(0);
+    }
+
+    /** Changes a setting. Some take effect when they are prepared, so the statement is not kept. */
+    void set(String setting) {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA " + setting);
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+
+    /** Begins a transaction that keeps seeing the current state. SQLite fixes that state at the first read. */
+    void pin() {
+        run("BEGIN");
+        run("SELECT 1 FROM sqlite_schema LIMIT 1");
+    }
+
+    private PreparedStatement prepare(String sql, @Nullable Object[] arguments) throws SQLException {
+        PreparedStatement statement = prepared.get(sql);
+        if (statement == null) {
+            statement = connection.prepareStatement(sql);
+            prepared.put(sql, statement);
+        }
+        for (int i = 0; i < arguments.length; i++) {
+            statement.setObject(i + 1, arguments[i]);
+        }
+        return statement;
+    }
+
+    /** The driver finalizes a statement after most failures. */
+    private void discard(String sql) {
+        PreparedStatement failed = prepared.remove(sql);
+        if (failed != null) {
+            closeQuietly(failed);
+        }
+    }
+
+    /** Closes a statement or a result set. */
+    static void closeQuietly(AutoCloseable resource) {
+        try {
+            resource.close();
+        } catch (Exception e) {
+            // SQLite repeats the statement's last error, which its caller has already received.
+        }
+    }
+
+    @Override
+    public void close() {
+        links.closed(this);
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.pando.sqlite;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.zip.CRC32;
+
+/**
+ * Runs a database's migrations, and records them in the table {@code pando_migrations}. That table also has a row for
+ * a version that became active without a migration, so that none can be added to it later. Runs on the state machine
+ * thread.
+ */
+final class Migrations {
+    private static final int NO_SCHEMA = -1;
+
+    /** The checksum of a version without a migration. */
+    private static final long NO_STEP = 0;
+
+    private static final String VIOLATIONS = "SELECT count(*) FROM pragma_foreign_key_check";
+
+    private final Writer writer;
+    private final NavigableMap<Integer, Step> steps;
+
+    /** The highest recorded version. */
+    private int version = NO_SCHEMA;
+
+    private int checksum;
+
+    record Step(Sqlite.Migration code, long checksum) {
+        /** The checksum ignores comments, white space and the case of words. */
+        static Step ofScript(int version, String sql) {
+            CRC32 checksum = new CRC32();
+            for (List<String> statement : SqlText.statements(Objects.requireNonNull(sql, "sql"))) {
+                String objection = SqlRules.COMMAND.objectionTo(statement);
+                if (objection != null) {
+                    throw new IllegalArgumentException(
+                            nameOf(version) + " must follow the rules for a handler. " + objection);
+                }
+                checksum.update(String.join(" ", statement).getBytes(UTF_8));
+            }
+            return new Step(connection -> runScript(connection, sql), checksum.getValue() + 1);
+        }
+
+        static Step ofCode(Sqlite.Migration code) {
+            return new Step(code, -1);
+        }
+
+        private static void runScript(Connection connection, String sql) throws SQLException {
+            try (Statement statement = connection.createStatement()) {
+                statement.executeUpdate(sql); // the driver's only method that runs several statements
+            }
+        }
+    }
+
+    Migrations(Writer writer, NavigableMap<Integer, Step> steps) {
+        this.writer = writer;
+        this.steps = steps;
+        Link link = writer.link;
+        if (link.count("SELECT count(*) FROM sqlite_schema WHERE name = 'pando_migrations'") > 0) {
+            load();
+            return;
+        }
+        boolean isImported = link.count("SELECT count(*) FROM sqlite_schema") > 0;
+        link.run("CREATE TABLE pando_migrations (version INTEGER PRIMARY KEY, checksum INTEGER NOT NULL)");
+        if (isImported) {
+            record(0);
+        }
+    }
+
+    private void load() {
+        NavigableMap<Integer, Long> recorded = new TreeMap<>();
+        writer.link
+                .query(
+                        "SELECT version, checksum FROM pando_migrations",
+                        row -> Map.entry(row.getInt(1), row.getLong(2)))
+                .forEach(row -> recorded.put(row.getKey(), row.getValue()));
+        recorded.keySet().forEach(this::advanceTo);
+        steps.headMap(version, true).keySet().forEach(passed -> recorded.putIfAbsent(passed, NO_STEP));
+        recorded.forEach((passed, expected) -> {
+            if (checksumOf(passed) != expected) {
+                throw new IllegalStateException(
+                        nameOf(passed) + " was changed, added or removed, but the database is" + " already at version "
+                                + version + ". Undo that edit, and add migration " + (version + 1) + " instead.");
+            }
+        });
+    }
+
+    private static String nameOf(int version) {
+        return version == 0 ? "The schema" : "Migration " + version;
+    }
+
+    private long checksumOf(int ofVersion) {
+        Step step = steps.get(ofVersion);
+        return step == null ? NO_STEP : step.checksum();
+    }
+
+    void runUpTo(int active, Supplier<RandomGenerator> random) {
+        if (active <= version) {
+            return;
+        }
+        steps.subMap(version, false, active, true).forEach((due, step) -> {
+            run(due, step, random);
+            record(due);
+        });
+        if (version < active) {
+            record(active);
+        }
+    }
+
+    /** Foreign keys are off, or dropping a table in order to rebuild it would delete the rows that refer to it. */
+    private void run(int due, Step step, Supplier<RandomGenerator> random) {
+        Link link = writer.link;
+        link.set("foreign_keys = OFF");
+        try {
+            writer.update(random, connection -> {
+                long before = link.count(VIOLATIONS); // an imported database may have some
+                step.code().run(connection);
+                if (link.count(VIOLATIONS) > before) {
+                    throw new IllegalStateException(
+                            "It violates a foreign key. Deletions do not cascade in a migration.");
+                }
+                return true;
+            });
+        } catch (Exception e) {
+            throw new IllegalStateException(nameOf(due) + " failed, and changed nothing: " + e.getMessage(), e);
+        }
+        link.set("foreign_keys = ON");
+    }
+
+    private void record(int reached) {
+        writer.link.run("INSERT INTO pando_migrations VALUES (?, ?)", reached, checksumOf(reached));
+        advanceTo(reached);
+    }
+
+    private void advanceTo(int reached) {
+        version = reached;
+        checksum = 31 * (31 * checksum + reached) + (int) checksumOf(reached);
+    }
+
+    boolean hasSchema() {
+        return version != NO_SCHEMA;
+    }
+
+    OptionalInt next() {
+        Integer next = steps.higherKey(version);
+        return next == null ? OptionalInt.empty() : OptionalInt.of(next);
+    }
+
+    int last() {
+        return steps.lastKey();
+    }
+
+    int checksum() {
+        return checksum;
+    }
+}

@@ -1,0 +1,111 @@
+package dev.pando.sqlite;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which statements a handler may run. The rules catch mistakes, and do not confine hostile SQL. */
+enum SqlRules {
+    COMMAND(Set.of(
+            "SELECT",
+            "VALUES",
+            "WITH",
+            "INSERT",
+            "REPLACE",
+            "UPDATE",
+            "DELETE",
+            "CREATE",
+            "ALTER",
+            "DROP",
+            "ANALYZE",
+            "REINDEX",
+            "SAVEPOINT",
+            "RELEASE")),
+
+    /** A query's connection is read-only, which rejects a write after {@code WITH}. */
+    QUERY(Set.of("SELECT", "VALUES", "WITH"));
+
+    static final String OWN_TRANSACTION =
+            "A handler cannot begin, commit or roll back a transaction, because Pando runs"
+                    + " it in one. To undo a command, throw a declared error. To undo a part, use a savepoint.";
+
+    /** The pragmas that describe the schema, and the one setting that ends with its transaction. */
+    private static final Set<String> PRAGMAS = Set.of(
+            "TABLE_INFO",
+            "TABLE_XINFO",
+            "TABLE_LIST",
+            "INDEX_INFO",
+            "INDEX_XINFO",
+            "INDEX_LIST",
+            "FOREIGN_KEY_LIST",
+            "FOREIGN_KEY_CHECK",
+            "DEFER_FOREIGN_KEYS");
+
+    /** The tables whose rows differ between members, and those of the store itself. */
+    private static final Set<String> LOCAL_TABLES = Set.of(
+            "DBSTAT",
+            "PRAGMA_COMPILE_OPTIONS",
+            "PRAGMA_DATA_VERSION",
+            "PRAGMA_DATABASE_LIST",
+            "PRAGMA_FREELIST_COUNT",
+            "PRAGMA_FUNCTION_LIST",
+            "PRAGMA_MODULE_LIST",
+            "PRAGMA_OPTIMIZE",
+            "PRAGMA_PAGE_COUNT",
+            "PRAGMA_SCHEMA_VERSION",
+            "PANDO_LOCAL",
+            "PANDO_MIGRATIONS",
+            "PANDO_RECORDS",
+            "PANDO_RESET");
+
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+    private final Set<String> verbs;
+
+    SqlRules(Set<String> verbs) {
+        this.verbs = verbs;
+    }
+
+    /** Returns why a statement is not allowed, or null if it is. */
+    @Nullable String objectionTo(List<String> tokens) {
+        String verb = tokens.get(0);
+        if (verbs.contains(verb)) {
+            return this == COMMAND ? objectionToTables(tokens) : null;
+        }
+        if (this == QUERY && List.of("EXPLAIN", "QUERY", "PLAN").contains(verb) && tokens.size() > 1) {
+            return objectionTo(tokens.subList(1, tokens.size()));
+        }
+        return switch (verb) {
+            case "BEGIN", "COMMIT", "END" -> OWN_TRANSACTION;
+            case "ROLLBACK" -> tokens.contains("TO") ? null : OWN_TRANSACTION;
+            case "PRAGMA" -> objectionToPragma(tokens);
+            case "ATTACH", "DETACH", "VACUUM", "BACKUP", "RESTORE", "EXPLAIN" ->
+                "A handler cannot run " + verb
+                        + ", because its effect would depend on the member's files. Keep all data"
+                        + " in the service's database.";
+            default ->
+                COMMAND.verbs.contains(verb)
+                        ? "A query cannot run " + verb + ". Change the database only in commands."
+                        : null; // SQLite reports the syntax error
+        };
+    }
+
+    private static @Nullable String objectionToTables(List<String> tokens) {
+        for (String token : tokens) {
+            if (LOCAL_TABLES.contains(SqlText.nameOf(token))) {
+                return "A command cannot use " + token
+                        + ", which belongs to Pando or differs between members. Read it in" + " a query.";
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String objectionToPragma(List<String> tokens) {
+        int position = tokens.indexOf(".") == 2 ? 3 : 1;
+        String name = position < tokens.size() ? SqlText.nameOf(tokens.get(position)) : "";
+        if (PRAGMAS.contains(name)) {
+            return null;
+        }
+        return "A handler cannot run PRAGMA " + name + ", because Pando manages the settings. Foreign keys are on in"
+                + " commands, and off in migrations. A query can read a value with SELECT * FROM pragma_NAME.";
+    }
+}

@@ -1,0 +1,142 @@
+package dev.pando.sqlite;
+
+import dev.pando.CommandContext;
+import dev.pando.ConcurrentQueryable;
+import dev.pando.MachineContext;
+import dev.pando.service.Store;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of one service on one member. Runs on the state machine thread.
+ *
+ * <p>While a migration is pending, the store also builds a <i>preview</i>: an empty database with all migrations. That
+ * finds a mistake in their SQL before the version becomes active. The preview also serves the queries that reach a new
+ * cluster before its schema's log entry.
+ */
+final class SqliteStore implements Store<Connection, Connection> {
+    static final String FILE = "data.db";
+    private static final String PREVIEW_FILE = "preview.db";
+
+    private final Database database;
+    private @Nullable Database preview;
+
+    private SqliteStore(Database database) {
+        this.database = database;
+    }
+
+    static SqliteStore open(MachineContext context, NavigableMap<Integer, Migrations.Step> steps) {
+        requireOwnFiles(context);
+        SqliteStore store = new SqliteStore(new Database(context, FILE, steps));
+        if (store.nextMigration().isPresent()) {
+            Database preview = new Database(context, PREVIEW_FILE, steps);
+            store.preview = preview;
+            RandomGenerator random = new SplittableRandom(0);
+            preview.migrations.runUpTo(steps.lastKey(), () -> random);
+        }
+        return store;
+    }
+
+    private static void requireOwnFiles(MachineContext context) {
+        String[] names = Objects.requireNonNullElse(context.directory().toFile().list(), new String[0]);
+        if (names.length > 0 && !List.of(names).contains(FILE)) {
+            throw new IllegalArgumentException("The directory has no " + FILE + ". Give the database that name.");
+        }
+        if (context.changesToCheckpoint().filter(changed -> !changed.isEmpty()).isPresent()) {
+            throw new IllegalStateException("The factory has changed the database before Pando opened it. Other members"
+                    + " lack that change, so make it in Sqlite.migration() instead.");
+        }
+    }
+
+    private Database readable() {
+        return database.migrations.hasSchema() ? database : Objects.requireNonNull(preview);
+    }
+
+    @Override
+    public OptionalInt nextMigration() {
+        return database.migrations.next();
+    }
+
+    @Override
+    public int lastMigration() {
+        return database.migrations.last();
+    }
+
+    @Override
+    public void migrate(CommandContext context) {
+        database.migrations.runUpTo(context.version(), context::random);
+    }
+
+    @Override
+    public int schemaChecksum() {
+        return database.migrations.checksum();
+    }
+
+    @Override
+    public <T> T update(CommandContext context, Work<Connection, T> work) throws Exception {
+        return database.writer.update(context::random, work);
+    }
+
+    @Override
+    public <T> T inspect(Work<Connection, T> work) throws Exception {
+        return readable().writer.inspect(work);
+    }
+
+    @Override
+    public <T> ConcurrentQueryable.Read<T> beginRead(Work<Connection, T> work) {
+        return readable().readers.begin(work);
+    }
+
+    @Override
+    public byte @Nullable [] readRecord(String name) {
+        List<byte[]> values = database.writer.link.query(
+                "SELECT value FROM pando_records WHERE name = ?", row -> row.getBytes(1), name);
+        return values.isEmpty() ? null : values.get(0);
+    }
+
+    @Override
+    public List<String> listRecords(String from, int limit) {
+        String sql = "SELECT name FROM pando_records WHERE name >= ? ORDER BY name LIMIT ?";
+        return database.writer.link.query(sql, row -> row.getString(1), from, limit);
+    }
+
+    @Override
+    public void writeRecords(Map<String, byte[]> written, List<String> deleted) {
+        Link link = database.writer.link;
+        link.run("BEGIN");
+        new TreeMap<>(written)
+                .forEach((name, value) -> link.run("REPLACE INTO pando_records VALUES (?, ?)", name, value));
+        deleted.forEach(name -> link.run("DELETE FROM pando_records WHERE name = ?", name));
+        link.run("COMMIT");
+    }
+
+    @Override
+    public void endBatch() {
+        database.checkpoints.limitWriteAheadLog();
+    }
+
+    @Override
+    public Callable<Set<Path>> checkpoint(Path empty) {
+        return database.checkpoints.begin(empty.resolve(FILE));
+    }
+
+    @Override
+    public void close() {
+        try (database) {
+            if (preview != null) {
+                preview.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package dev.pando.sqlite;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.service.Store;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.sqlite.SQLiteCommitListener;
+import org.sqlite.SQLiteUpdateListener;
+import org.sqlite.core.Codes;
+
+/**
+ * Runs commands on the one connection that writes. Each has a transaction of its own, because only a commit checks
+ * deferred constraints, and {@code ON CONFLICT ROLLBACK} undoes a whole transaction. Nothing is synced, because the
+ * Raft log holds the commands. Runs on the state machine thread.
+ */
+final class Writer {
+    /** Gives {@code last_insert_rowid()} and {@code changes()} the same values whenever the connection was opened. */
+    private static final String RESET_COUNTERS =
+            "WITH zero AS (SELECT 0) REPLACE INTO pando_local.pando_reset SELECT * FROM zero";
+
+    final Link link;
+
+    private final Functions functions;
+
+    /** The latest use of the connection. */
+    private Session session;
+
+    private boolean isInTransaction;
+
+    Writer(Links links, Path file) {
+        link = links.openForWriting(file);
+        link.set("synchronous = OFF");
+        link.set("journal_mode = WAL");
+        link.set("journal_size_limit = " + Checkpoints.LOG_LIMIT_BYTES / 2);
+        link.set("cache_size = -16384");
+        link.set("foreign_keys = ON");
+        link.set("cell_size_check = ON");
+        link.run("ATTACH ':memory:' AS pando_local");
+        link.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY)");
+        session = new Session(link, SqlRules.COMMAND);
+        functions = new Functions(link, links.openInMemory(), this::session);
+        link.connection.addUpdateListener((change, database, table, rowId) -> checkRowId(change, table, rowId));
+        link.connection.addCommitListener(new SQLiteCommitListener() {
+            @Override
+            public void onCommit() {}
+
+            @Override
+            public void onRollback() {
+                isInTransaction = false;
+                session().rolledBack();
+            }
+        });
+    }
+
+    private Session session() {
+        return session;
+    }
+
+    private void checkRowId(SQLiteUpdateListener.Type change, String table, long rowId) {
+        if (rowId == Long.MAX_VALUE && change != SQLiteUpdateListener.Type.DELETE) {
+            session.reject("Table " + table + " cannot have the row id " + rowId + ", because SQLite would then choose"
+                    + " row ids at random. Use a lower id, or a table WITHOUT ROWID.");
+        }
+    }
+
+    <T> T update(Supplier<RandomGenerator> random, Store.Work<Connection, T> work) throws Exception {
+        try {
+            T result = beginAndRun(random, work);
+            commit();
+            return result;
+        } finally {
+            rollBackIfOpen();
+        }
+    }
+
+    /** Runs work whose result is replicated, but which each member may run at other times. */
+    <T> T inspect(Store.Work<Connection, T> work) throws Exception {
+        try {
+            return beginAndRun(Writer::noRandom, work);
+        } finally {
+            rollBackIfOpen();
+        }
+    }
+
+    private static RandomGenerator noRandom() {
+        throw new IllegalStateException("The next deadline must depend only on the state, so it cannot use random().");
+    }
+
+    private <T> T beginAndRun(Supplier<RandomGenerator> random, Store.Work<Connection, T> work) throws Exception {
+        session = new Session(link, SqlRules.COMMAND);
+        functions.useRandom(random);
+        link.run("BEGIN");
+        isInTransaction = true;
+        link.run(RESET_COUNTERS);
+        return session.run(work);
+    }
+
+    private void commit() {
+        if (session.hasCreated() && link.count("SELECT count(*) FROM sqlite_temp_schema") > 0) {
+            throw new CommandRejectedException("A temporary table, view or trigger would not survive a restart. Drop it"
+                    + " before the handler returns, or create an ordinary one.");
+        }
+        try {
+            link.execute("COMMIT");
+            isInTransaction = false;
+        } catch (SQLException e) {
+            if (e.getErrorCode() == Codes.SQLITE_CONSTRAINT) {
+                throw new CommandRejectedException(String.valueOf(e.getMessage()));
+            }
+            throw link.links.failure(e);
+        }
+    }
+
+    private void rollBackIfOpen() {
+        if (isInTransaction) {
+            link.run("ROLLBACK");
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/** A store that keeps the state of a service in SQLite. */
+module dev.pando.sqlite {
+    requires static transitive org.jspecify;
+    requires transitive dev.pando.service;
+    requires transitive java.sql;
+    requires org.xerial.sqlitejdbc;
+
+    exports dev.pando.sqlite;
+}

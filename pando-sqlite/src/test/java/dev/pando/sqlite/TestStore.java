@@ -1,0 +1,95 @@
+package dev.pando.sqlite;
+
+import dev.pando.CommandContext;
+import dev.pando.ConcurrentQueryable;
+import dev.pando.CorruptStoreException;
+import dev.pando.MachineContext;
+import dev.pando.service.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/** A store on real files, without a member. */
+final class TestStore implements MachineContext, AutoCloseable {
+    final Store<Connection, Connection> store;
+    final List<CorruptStoreException> corruptions = new ArrayList<>();
+    private final Path directory;
+
+    record Context(long index, long timeMs, int version, RandomGenerator random) implements CommandContext {
+        static Context at(int version) {
+            return new Context(1, 0, version, new SplittableRandom(7));
+        }
+    }
+
+    TestStore(Path directory, Sqlite database) throws IOException {
+        this.directory = Files.createDirectories(directory);
+        this.store = database.apply(this);
+    }
+
+    TestStore at(int version) {
+        store.migrate(Context.at(version));
+        return this;
+    }
+
+    <T> T update(Store.Work<Connection, T> work) throws Exception {
+        return store.update(Context.at(0), work);
+    }
+
+    /** Runs statements as one command, and returns the rows of the last. */
+    String command(String... statements) throws Exception {
+        return update(connection -> rows(connection, statements));
+    }
+
+    String query(String sql) throws Exception {
+        try (ConcurrentQueryable.Read<String> read = store.beginRead(connection -> rows(connection, sql))) {
+            return read.run();
+        }
+    }
+
+    static String rows(Connection connection, String... statements) throws SQLException {
+        Statement statement = connection.createStatement();
+        List<String> rows = new ArrayList<>();
+        for (String sql : statements) {
+            rows.clear();
+            statement.execute(sql);
+            ResultSet result = statement.getResultSet();
+            while (result != null && result.next()) {
+                List<String> row = new ArrayList<>();
+                for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                    row.add(result.getString(i));
+                }
+                rows.add(String.join("|", row));
+            }
+        }
+        return String.join(" ", rows);
+    }
+
+    @Override
+    public Path directory() {
+        return directory;
+    }
+
+    @Override
+    public Optional<String> group() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void reportCorruption(CorruptStoreException corruption) {
+        corruptions.add(corruption);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}
