@@ -37,6 +37,7 @@ final class ApplicationCallsTest {
             new Row("StateMachine.apply", Effect.HALTS, ApplicationCallsTest::submit),
             new Row("StateMachine.endBatch", Effect.HALTS, ApplicationCallsTest::submit),
             new Row("StateMachine.nextDeadlineMs", Effect.HALTS, ApplicationCallsTest::submit),
+            new Row("StateMachine.nextMigration", Effect.HALTS, ApplicationCallsTest::submit),
             new Row("Codec.decode command", Effect.HALTS, ApplicationCallsTest::submit),
             new Row("Codec.encode result", Effect.HALTS, ApplicationCallsTest::submit),
             new Row("Codec.resultChecksum", Effect.HALTS, ApplicationCallsTest::submit),

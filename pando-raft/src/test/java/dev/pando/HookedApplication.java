@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -212,6 +213,12 @@ final class HookedApplication {
         public Optional<String> writeStall() {
             hit("StateMachine.writeStall");
             return Optional.empty();
+        }
+
+        @Override
+        public OptionalInt nextMigration() {
+            hit("StateMachine.nextMigration");
+            return OptionalInt.empty();
         }
 
         @Override
