@@ -18,11 +18,11 @@ import org.sqlite.core.DB;
  */
 final class Checkpoints {
     static final long LOG_LIMIT_BYTES = 64 << 20;
+    static final int BATCHES_PER_LOG_CHECK = 16;
 
     /** How long commands wait for the running queries. It is below the time after which a state machine is stuck. */
     private static final int READER_WAIT_MS = 2_000;
 
-    private static final int BATCHES_PER_LOG_CHECK = 16;
     private static final int STEPS_PER_INTERRUPT_CHECK = 10_000;
     private static final int PAGES_PER_SYNC = 1_024;
 
@@ -123,7 +123,8 @@ final class Checkpoints {
             copy.set("ignore_check_constraints = ON");
             String finding =
                     copy.query("PRAGMA quick_check(1)", row -> row.getString(1)).get(0);
-            if (!finding.equals("ok")) {
+            // SQLite checks full-text indexes last. One may lag its content table, and then does so on every member.
+            if (!finding.equals("ok") && !finding.startsWith("malformed inverted index")) {
                 throw links.corruption(new SQLException(finding));
             }
         }
@@ -142,12 +143,16 @@ final class Checkpoints {
             writer.set("wal_autocheckpoint = 1000"); // SQLite's default
             isWriterExcused = false;
         }
-        long bytes = Path.of(file + "-wal").toFile().length();
+        long bytes = logBytes();
         if (bytes < LOG_LIMIT_BYTES) {
             waitAtBytes = LOG_LIMIT_BYTES;
         } else if (bytes >= waitAtBytes) {
             writer.set("main.wal_checkpoint(TRUNCATE)");
-            waitAtBytes = 2 * bytes;
+            waitAtBytes = Math.max(LOG_LIMIT_BYTES, 2 * logBytes());
         }
+    }
+
+    private long logBytes() {
+        return Path.of(file + "-wal").toFile().length();
     }
 }

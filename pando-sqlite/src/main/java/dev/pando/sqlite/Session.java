@@ -35,7 +35,7 @@ final class Session {
     private @Nullable String rejection;
 
     private boolean isRolledBack;
-    private boolean hasCreated;
+    private boolean mayHaveChangedSchema;
     private volatile boolean isEnded;
 
     Session(Link link, SqlRules rules) {
@@ -104,12 +104,12 @@ final class Session {
             if (objection != null) {
                 throw forbidden(objection);
             }
-            hasCreated |= statement.get(0).equals("CREATE");
+            mayHaveChangedSchema |= SqlRules.mayChangeSchema(statement);
         }
     }
 
-    boolean hasCreated() {
-        return hasCreated;
+    boolean mayHaveChangedSchema() {
+        return mayHaveChangedSchema;
     }
 
     /** Returns the error for something that no handler may do. */
@@ -131,13 +131,18 @@ final class Session {
         Fault fault = Fault.of(error);
         if (fault == Fault.LOCAL || fault == Fault.CORRUPTION) {
             failLocally(link.links.failure(error));
-        } else if (fault == Fault.DATA && (error.getErrorCode() != Codes.SQLITE_ERROR || compiles(sql))) {
+        } else if (fault == Fault.DATA && hasRun(error, sql)) {
             rejecting.add(error);
         }
         if (isRolledBack) {
             reject(String.valueOf(error.getMessage()));
         }
         return error;
+    }
+
+    /** Returns whether an error arose in SQL that was running. Only such SQL can have caused a rejection. */
+    private boolean hasRun(SQLException error, List<String> sql) {
+        return error.getErrorCode() != Codes.SQLITE_ERROR || rejection != null || compiles(sql);
     }
 
     /**

@@ -29,11 +29,12 @@ enum SqlRules {
             "A handler cannot begin, commit or roll back a transaction, because Pando runs"
                     + " it in one. To undo a command, throw a declared error. To undo a part, use a savepoint.";
 
+    private static final Set<String> SCHEMA_VERBS = Set.of("CREATE", "ALTER", "DROP", "ANALYZE");
+
     /** The pragmas that describe the schema, and the one setting that ends with its transaction. */
     private static final Set<String> PRAGMAS = Set.of(
             "TABLE_INFO",
             "TABLE_XINFO",
-            "TABLE_LIST",
             "INDEX_INFO",
             "INDEX_XINFO",
             "INDEX_LIST",
@@ -44,6 +45,7 @@ enum SqlRules {
     /** The tables whose rows differ between members, and those of the store itself. */
     private static final Set<String> LOCAL_TABLES = Set.of(
             "DBSTAT",
+            "FTS5_SOURCE_ID", // a function that the driver cannot replace
             "PRAGMA_COMPILE_OPTIONS",
             "PRAGMA_DATA_VERSION",
             "PRAGMA_DATABASE_LIST",
@@ -53,6 +55,7 @@ enum SqlRules {
             "PRAGMA_OPTIMIZE",
             "PRAGMA_PAGE_COUNT",
             "PRAGMA_SCHEMA_VERSION",
+            "PRAGMA_TABLE_LIST",
             "PANDO_LOCAL",
             "PANDO_MIGRATIONS",
             "PANDO_RECORDS",
@@ -87,6 +90,12 @@ enum SqlRules {
                         ? "A query cannot run " + verb + ". Change the database only in commands."
                         : null; // SQLite reports the syntax error
         };
+    }
+
+    /** Returns whether a statement may change the schema, or the statistics from which SQLite plans queries. */
+    static boolean mayChangeSchema(List<String> tokens) {
+        return SCHEMA_VERBS.contains(tokens.get(0))
+                || tokens.stream().anyMatch(token -> SqlText.nameOf(token).startsWith("SQLITE_STAT"));
     }
 
     private static @Nullable String objectionToTables(List<String> tokens) {

@@ -72,7 +72,7 @@ final class Writer {
             commit();
             return result;
         } finally {
-            rollBackIfOpen();
+            cleanUp();
         }
     }
 
@@ -81,7 +81,7 @@ final class Writer {
         try {
             return beginAndRun(Writer::noRandom, work);
         } finally {
-            rollBackIfOpen();
+            cleanUp();
         }
     }
 
@@ -99,7 +99,7 @@ final class Writer {
     }
 
     private void commit() {
-        if (session.hasCreated() && link.count("SELECT count(*) FROM sqlite_temp_schema") > 0) {
+        if (session.mayHaveChangedSchema() && link.count("SELECT count(*) FROM sqlite_temp_schema") > 0) {
             throw new CommandRejectedException("A temporary table, view or trigger would not survive a restart. Drop it"
                     + " before the handler returns, or create an ordinary one.");
         }
@@ -114,9 +114,16 @@ final class Writer {
         }
     }
 
-    private void rollBackIfOpen() {
+    /**
+     * A connection keeps statistics that were rolled back or deleted, so it would visit rows in another order than that
+     * of a restarted member. It therefore reloads them with the schema.
+     */
+    private void cleanUp() {
         if (isInTransaction) {
             link.run("ROLLBACK");
+        }
+        if (session.mayHaveChangedSchema()) {
+            link.set("writable_schema = RESET");
         }
     }
 }

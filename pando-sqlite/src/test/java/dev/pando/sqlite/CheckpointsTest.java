@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pando.ConcurrentQueryable;
 import dev.pando.CorruptStoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -12,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CheckpointsTest {
     private static final Sqlite DATABASE = Sqlite.schema("CREATE TABLE t (v)");
@@ -54,6 +58,85 @@ final class CheckpointsTest {
                     .isInstanceOf(CorruptStoreException.class);
             assertThat(db.corruptions).hasSize(2);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM t; SAVEPOINT s; ANALYZE; ROLLBACK TO s; INSERT INTO t SELECT * FROM numbers",
+                "DELETE FROM t; ANALYZE; INSERT OR ROLLBACK INTO t VALUES (NULL, 0)",
+                "DELETE FROM sqlite_stat1; DELETE FROM sqlite_stat4",
+                "DROP TABLE sqlite_stat1; DROP TABLE sqlite_stat4"
+            })
+    void restartedMemberChoosesTheSamePlanAfterStatisticsHaveChanged(String change) throws Exception {
+        Sqlite database = Sqlite.schema("""
+                CREATE TABLE t (a NOT NULL, b);
+                CREATE INDEX by_a ON t (a);
+                CREATE INDEX by_b ON t (b);
+                CREATE VIEW numbers AS
+                  WITH RECURSIVE r(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM r LIMIT 500) SELECT x, 1000 - x FROM r;
+                INSERT INTO t SELECT * FROM numbers;
+                ANALYZE;
+                """);
+        String unordered = "SELECT a FROM t WHERE a > 490 AND b > 0";
+        try (TestStore running = new TestStore(live, database).at(0)) {
+            Throwable rejection = catchThrowable(() -> running.command(change.split(";", -1)));
+            assertThat(rejection != null).isEqualTo(change.contains("NULL"));
+            running.store.checkpoint(copy).call();
+
+            try (TestStore restarted = new TestStore(copy, database)) {
+                assertThat(restarted.command(unordered)).isEqualTo(running.command(unordered));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fts4", "fts5"})
+    void fullTextIndexThatLagsItsTableIsNoCorruption(String module) throws Exception {
+        try (TestStore db = new TestStore(live, DATABASE).at(0)) {
+            db.command("CREATE VIRTUAL TABLE f USING " + module + " (v, content=t)", "INSERT INTO t VALUES ('a')");
+
+            db.store.checkpoint(copy).call();
+
+            assertThat(db.corruptions).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void writeAheadLogIsTruncatedEachTimeItReachesItsLimit() throws Exception {
+        try (TestStore db = new TestStore(live, DATABASE).at(0)) {
+            assertThat(logBytesAfterLargeWrite(db)).isZero();
+            assertThat(logBytesAfterLargeWrite(db)).isZero();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void queryThatOutlastsTheWaitKeepsItsStateAndOnlyDelaysTheTruncation() throws Exception {
+        try (TestStore db = new TestStore(live, DATABASE).at(0)) {
+            try (ConcurrentQueryable.Read<String> read =
+                    db.store.beginRead(connection -> TestStore.rows(connection, "SELECT count(*) FROM t"))) {
+                assertThat(logBytesAfterLargeWrite(db)).isGreaterThan(Checkpoints.LOG_LIMIT_BYTES);
+                assertThat(read.run()).isEqualTo("0");
+            }
+            db.command("INSERT INTO t VALUES ('moves the log')");
+            db.command("INSERT INTO t VALUES ('reuses the log')");
+
+            assertThat(logBytes()).isLessThan(Checkpoints.LOG_LIMIT_BYTES);
+        }
+    }
+
+    private long logBytesAfterLargeWrite(TestStore db) throws Exception {
+        db.command("INSERT INTO t VALUES (zeroblob(" + Checkpoints.LOG_LIMIT_BYTES + "))");
+        for (int i = 0; i < Checkpoints.BATCHES_PER_LOG_CHECK; i++) {
+            db.store.endBatch();
+        }
+        return logBytes();
+    }
+
+    private long logBytes() {
+        return live.resolve(SqliteStore.FILE + "-wal").toFile().length();
     }
 
     static void corruptLastPage(Path file) throws IOException {

@@ -157,6 +157,19 @@ final class CommandsTest {
     }
 
     @Test
+    void clockIsAlsoRejectedInAScript() {
+        assertThatThrownBy(() ->
+                        db.update(connection -> connection.createStatement().executeUpdate(INSERT + "; SELECT date()")))
+                .isInstanceOf(CommandRejectedException.class);
+    }
+
+    @Test
+    void descriptionsOfTheConnectionAndItsExtensionsAreRejected() throws Exception {
+        assertRejected("differs between members", "SELECT fts5_source_id()", "SELECT * FROM pragma_table_list");
+        assertRejected("A query can read", "PRAGMA table_list");
+    }
+
+    @Test
     void otherTimesEqualThoseOfSqlite() throws Exception {
         String sql =
                 "SELECT date('2020-01-31', '+1 day'), quote(unixepoch(2460000.5)), quote(unixepoch(1.5, 'unixepoch', 'subsec')),"

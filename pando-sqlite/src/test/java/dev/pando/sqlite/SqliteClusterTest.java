@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -184,6 +185,45 @@ final class SqliteClusterTest {
 
             assertThat(ended.join()).hasMessageContaining("interrupt");
             assertThat(sql.submit(new Run(ALL.sql()))).isEqualTo("1|1 2|0");
+        }
+    }
+
+    @Test
+    void deadlineRunsAndKeyExpiresWithoutACommand() {
+        Service brief = SERVICE.keepKeys(Duration.ofSeconds(1), 1);
+        String next = "SELECT ifnull(min(n), " + Long.MAX_VALUE + ") FROM t";
+        Handlers<Connection, Connection> handlers = brief.onStore(FIRST)
+                .onCommand(Run.class, (db, run) -> rows(db, run.sql()))
+                .onVoidCommand(Claim.class, (db, claim, context) -> {
+                    long afterExpiryMs = context.timeMs() + 2_000;
+                    rows(db, "INSERT INTO t (n) VALUES (" + afterExpiryMs + ")");
+                })
+                .onQuery(Select.class, (db, select) -> rows(db, select.sql()))
+                .onDeadline(db -> Long.valueOf(rows(db, next)), (db, context) -> rows(db, "UPDATE t SET n = NULL"));
+        try (TestCluster cluster = TestCluster.start(1, handlers.register(OPTIONS))) {
+            ServiceClient sql = brief.of(cluster.member(0));
+            sql.withKey("k").submit(new Claim(1));
+
+            sql.await(ALL, "1|null"::equals);
+
+            assertThat(sql.withKey("k").submit(new Run(ALL.sql()))).isEqualTo("1|null");
+        }
+    }
+
+    @Test
+    void declaredErrorOfAQueryReachesItsCaller() {
+        Handlers<Connection, Connection> handlers = commands(SERVICE, FIRST).onQuery(Select.class, (db, select) -> {
+            try {
+                return rows(db, select.sql());
+            } catch (SQLException e) {
+                throw new Taken(e);
+            }
+        });
+        try (TestCluster cluster = TestCluster.start(1, handlers.register(OPTIONS))) {
+            ServiceClient sql = SERVICE.of(cluster.member(0));
+
+            assertThatThrownBy(() -> sql.read(new Select("SELECT json('{')"))).isInstanceOf(Taken.class);
+            assertThat(sql.read(ALL)).isEmpty();
         }
     }
 
