@@ -41,6 +41,7 @@ final class Links implements AutoCloseable {
     private Link open(String location, boolean isReadOnly) {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(isReadOnly);
+        config.enforceForeignKeys(true);
         try {
             SQLiteConnection connection = (SQLiteConnection) config.createConnection("jdbc:sqlite:" + location);
             connection.getConnectionConfig().setAutoCommit(false); // unlike JDBC's method, this begins no transaction

@@ -28,6 +28,9 @@ final class Migrations {
 
     private static final String VIOLATIONS = "SELECT count(*) FROM pragma_foreign_key_check";
 
+    /** Whether another application has written the database, and this instance is the first to open it. */
+    final boolean isImported;
+
     private final Writer writer;
     private final NavigableMap<Integer, Step> steps;
 
@@ -67,10 +70,11 @@ final class Migrations {
         this.steps = steps;
         Link link = writer.link;
         if (link.count("SELECT count(*) FROM sqlite_schema WHERE name = 'pando_migrations'") > 0) {
+            isImported = false;
             load();
             return;
         }
-        boolean isImported = link.count("SELECT count(*) FROM sqlite_schema") > 0;
+        isImported = link.count("SELECT count(*) FROM sqlite_schema") > 0;
         link.run("CREATE TABLE pando_migrations (version INTEGER PRIMARY KEY, checksum INTEGER NOT NULL)");
         if (isImported) {
             record(0);
@@ -132,7 +136,8 @@ final class Migrations {
                 return true;
             });
         } catch (Exception e) {
-            throw new IllegalStateException(nameOf(due) + " failed, and changed nothing: " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    nameOf(due) + " failed, and changed nothing: " + e.getMessage() + ". Deploy a corrected one.", e);
         }
         link.set("foreign_keys = ON");
     }

@@ -100,7 +100,10 @@ enum SqlRules {
 
     private static @Nullable String objectionToTables(List<String> tokens) {
         for (String token : tokens) {
-            if (LOCAL_TABLES.contains(SqlText.nameOf(token))) {
+            String name = SqlText.nameOf(token);
+            boolean readsVersion =
+                    name.equals("PANDO_MIGRATIONS") && tokens.get(0).equals("SELECT");
+            if (LOCAL_TABLES.contains(name) && !readsVersion) {
                 return "A command cannot use " + token
                         + ", which belongs to Pando or differs between members. Read it in" + " a query.";
             }

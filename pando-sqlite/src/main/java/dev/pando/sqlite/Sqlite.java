@@ -4,6 +4,9 @@ import dev.pando.MachineContext;
 import dev.pando.service.Service;
 import dev.pando.service.Store;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -73,6 +76,14 @@ public final class Sqlite implements Function<MachineContext, Store<Connection, 
         NavigableMap<Integer, Migrations.Step> more = new TreeMap<>(steps);
         more.put(version, step);
         return new Sqlite(more);
+    }
+
+    /** Returns the version up to which a handler's database is migrated. Commands and queries may call it. */
+    public static int version(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT max(version) FROM pando_migrations")) {
+            return row.getInt(1);
+        }
     }
 
     /** Opens the file {@code data.db} in a member's directory. {@link Service#onStore} calls this method. */

@@ -6,6 +6,8 @@ import dev.pando.MachineContext;
 import dev.pando.service.Store;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -39,13 +41,29 @@ final class SqliteStore implements Store<Connection, Connection> {
     static SqliteStore open(MachineContext context, NavigableMap<Integer, Migrations.Step> steps) {
         requireOwnFiles(context);
         SqliteStore store = new SqliteStore(new Database(context, FILE, steps));
-        if (store.nextMigration().isPresent()) {
+        boolean isImported = store.database.migrations.isImported;
+        if (isImported || store.nextMigration().isPresent()) {
             Database preview = new Database(context, PREVIEW_FILE, steps);
             store.preview = preview;
             RandomGenerator random = new SplittableRandom(0);
+            preview.migrations.runUpTo(0, () -> random);
+            if (isImported) {
+                requireColumnsOf(preview, store.database);
+            }
             preview.migrations.runUpTo(steps.lastKey(), () -> random);
         }
         return store;
+    }
+
+    private static void requireColumnsOf(Database declared, Database imported) {
+        String sql = "SELECT lower(t.name || '.' || c.name) FROM sqlite_schema t, pragma_table_xinfo(t.name) c"
+                + " WHERE t.type = 'table'";
+        List<String> missing = new ArrayList<>(declared.writer.link.query(sql, row -> row.getString(1)));
+        missing.removeAll(imported.writer.link.query(sql, row -> row.getString(1)));
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException("The database lacks the columns " + missing + ". Let Sqlite.schema()"
+                    + " describe it as it is, and add the rest in a migration.");
+        }
     }
 
     private static void requireOwnFiles(MachineContext context) {
@@ -85,7 +103,17 @@ final class SqliteStore implements Store<Connection, Connection> {
 
     @Override
     public <T> T update(CommandContext context, Work<Connection, T> work) throws Exception {
-        return database.writer.update(context::random, work);
+        try {
+            return database.writer.update(context::random, work);
+        } catch (SQLException e) {
+            if (nextMigration().isEmpty()) {
+                throw e;
+            }
+            throw new SQLException(
+                    e.getMessage() + ". Migration " + nextMigration().getAsInt() + " has not run at this"
+                            + " entry. Use its tables and columns only if Sqlite.version(connection) is high enough",
+                    e);
+        }
     }
 
     @Override

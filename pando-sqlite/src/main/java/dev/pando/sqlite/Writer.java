@@ -36,7 +36,6 @@ final class Writer {
         link.set("journal_mode = WAL");
         link.set("journal_size_limit = " + Checkpoints.LOG_LIMIT_BYTES / 2);
         link.set("cache_size = -16384");
-        link.set("foreign_keys = ON");
         link.set("cell_size_check = ON");
         link.run("ATTACH ':memory:' AS pando_local");
         link.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY)");

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,5 +78,25 @@ final class MigrationsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> FIRST.migration(1, "BEGIN; " + ADD + "; COMMIT"));
         assertThatThrownBy(() -> new TestStore(dir, FIRST.migration(1, "ALTER TABLE typo ADD m")))
                 .hasMessageContainingAll("Migration 1", "no such table");
+    }
+
+    @Test
+    void commandCanReadTheVersionAndIsToldOfAPendingMigration() throws Exception {
+        try (TestStore db = new TestStore(dir, FIRST.migration(1, ADD)).at(0)) {
+            assertThat(db.update(Sqlite::version)).isZero();
+            assertThatThrownBy(() -> db.command("SELECT m FROM t")).hasMessageContaining("Migration 1 has not run");
+            assertThatThrownBy(() -> db.command("DELETE FROM pando_migrations"))
+                    .hasMessageContaining("belongs to Pando");
+            assertThat(db.at(1).update(Sqlite::version)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void importedDatabaseMustHaveTheDeclaredColumns() throws Exception {
+        try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data.db"))) {
+            TestStore.rows(plain, "CREATE TABLE t (id, other)", "CREATE TABLE C (T)");
+        }
+
+        assertThatThrownBy(() -> new TestStore(dir, FIRST)).hasMessageContaining("lacks the columns [t.n]");
     }
 }

@@ -229,7 +229,8 @@ final class Oracle {
         if (left.predecessor != null && !hasUndeletedGroup(left)) {
             left.root().joinedWhileEmpty.add(entered.root());
         }
-        boolean isRelated = left.root() == entered.root() || left.root().joinedWhileEmpty.contains(entered.root());
+        boolean isRelated =
+                left.root() == entered.root() || left.root().joinedWhileEmpty.contains(entered.root());
         if (!isRelated && hasUndeletedGroup(left) && hasUndeletedGroup(entered)) {
             site.violated(new Violation(
                     "FleetsStayApart",

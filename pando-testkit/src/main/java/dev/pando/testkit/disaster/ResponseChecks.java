@@ -127,7 +127,8 @@ final class ResponseChecks {
             long since = oracle.reachesReplicaSince(host, other, successor);
             boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
             // After a move, only the two hosts with one id have the alarm, but all hosts of both sides serve.
-            boolean isAlarmRaised = oracle.isInOpenConflict(host) || (oracle.isInOpenConflict(other) && isCopyOfExistingHost(other));
+            boolean isAlarmRaised =
+                    oracle.isInOpenConflict(host) || (oracle.isInOpenConflict(other) && isCopyOfExistingHost(other));
             if (knowsAddress && hadTime(call, host, since) && !isAlarmRaised) {
                 return Optional.of("the host could reach " + other + ", which runs the successor");
             }

@@ -49,14 +49,16 @@ final class StopCauses {
         if (recovered == null || site.isConnectedSince(sinceNanos)) {
             return;
         }
-        MemberId original = Objects.requireNonNull(recovered.recovery).recovered().id();
+        MemberId original =
+                Objects.requireNonNull(recovered.recovery).recovered().id();
         if (predecessor.hasRunSince(original, sinceNanos)) {
             seemingCopies.add(recovered);
         }
     }
 
     private boolean mayConflict(Generation successor, Generation predecessor) {
-        boolean seemsCopied = successor.hasOriginalReturned(predecessor) || seemingCopies.contains(successor.recoveredFrom(predecessor));
+        boolean seemsCopied = successor.hasOriginalReturned(predecessor)
+                || seemingCopies.contains(successor.recoveredFrom(predecessor));
         return seemsCopied && !successor.gaveUpAtRecovery(predecessor);
     }
 
