@@ -237,7 +237,7 @@ final class WayOut {
             case ADD_HOST -> tools.addHost(entry);
             case RESUME -> site.await(commands.resume(group, remedy.host()));
             case REPLACE -> site.await(commands.replace(group, remedy.host()));
-            case REBALANCE -> site.await(commands.rebalance());
+            case REBALANCE -> rebalance(commands, attemptsOf(remedy));
             case DRAIN -> site.await(commands.drain(remedy.host()));
             case REMOVE_HOST -> site.await(commands.removeHost(remedy.host()));
             case REBUILD_FLEET -> site.await(commands.rebuildFleet());
@@ -251,6 +251,14 @@ final class WayOut {
             case GIVE_UP_OLD -> giveUpOld(commands, attemptsOf(remedy));
             case DISMISS_ALARM -> site.await(commands.dismissAlarm());
             case UNFENCE -> site.await(commands.unfence(remedy.host()));
+        }
+    }
+
+    /** If a rebalance fails again, too few hosts may remain for an earlier drain. Its error then advises adding one. */
+    private void rebalance(Commands commands, int attempt) {
+        boolean hasSucceeded = site.await(commands.rebalance());
+        if (!hasSucceeded && attempt > 1) {
+            tools.addHost(entry);
         }
     }
 
