@@ -23,6 +23,7 @@ import dev.pando.service.Command;
 import dev.pando.service.Service;
 import dev.pando.service.ServiceClient;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -48,7 +49,7 @@ public final class HttpFront implements AutoCloseable {
     public HttpFront(Member member, Service service, int port, Executor executor) throws IOException {
         this.member = member;
         this.shop = service.of(member);
-        this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+        this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         member.setAttribute("url", url());
         server.createContext("/", this::handle);
         server.setExecutor(executor);

@@ -59,7 +59,7 @@ final class Guard implements InvocationHandler {
             case "getConnection" -> parent;
             case "getStatement" -> parent instanceof Statement ? parent : null;
             case "isReadOnly" -> session.isReadOnly();
-            case "isClosed" -> session.isEnded() ? Boolean.TRUE : method.invoke(target);
+            case "isClosed" -> session.isEnded() || (Boolean) method.invoke(target);
             case "close" -> close(method);
             case "setReadOnly", "setTransactionIsolation" -> null; // hints that libraries give
             case "setAutoCommit" -> Boolean.TRUE.equals(arguments[0]) ? endTransaction() : null;
