@@ -60,12 +60,12 @@
       </dependency>
       <dependency>
         <groupId>dev.pando</groupId>
-        <artifactId>pando-sqlite</artifactId>
+        <artifactId>pando-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.pando</groupId>
-        <artifactId>pando-spring-boot-starter</artifactId>
+        <artifactId>pando-sqlite</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

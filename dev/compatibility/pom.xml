@@ -40,10 +40,23 @@
       <artifactId>pando-rocksdb</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- These two only order the build: with the above and all dependencies, they are what the gate checks. -->
+    <!-- These three only order the build: with the above and all dependencies, they are what the gate checks. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-lab</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-sqlite</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -32,6 +32,7 @@ final class NamesTest {
     /** Types from other projects that the documentation mentions. */
     private static final Set<String> EXTERNAL_TYPES = Set.of(
             "BackupEngine",
+            "Jdbi",
             "RestartPreventExitStatus",
             "OptimisticTransactionDB",
             "TimedPut",
