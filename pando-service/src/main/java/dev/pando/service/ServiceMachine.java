@@ -12,6 +12,7 @@ import dev.pando.StateMachine;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,10 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
         }
     }
 
-    private static IllegalStateException unexpected(RequestType type, Exception thrown) {
+    private static RuntimeException unexpected(RequestType type, Exception thrown) {
+        if (thrown instanceof UncheckedIOException ofStore) {
+            return ofStore; // declaring an error is no remedy for a full disk
+        }
         return new IllegalStateException(
                 "The " + type + " failed with [" + thrown + "]. If its caller should receive that, throw an error that"
                         + " Service.error() declares, or a CommandRejectedException.",
