@@ -39,7 +39,7 @@ public final class ActiveGroups {
         Path directory = Path.of(arguments[0]);
         long nanos = (long) (Double.parseDouble(arguments[1]) * 1e9);
         int rounds = Integer.parseInt(arguments[2]);
-        List<Member> plain = startPlain(directory);
+        List<Member> plain = Hosts.startPlainMembers(directory);
         List<Host> hosts = Hosts.startThree(directory);
         Hosts.createGroups(hosts, GROUPS[GROUPS.length - 1]);
 
@@ -81,17 +81,6 @@ public final class ActiveGroups {
     private static String describe(String setting, Result result) {
         return "; %s: %,.0f/s, %.1f us of CPU each, %.0f per round"
                 .formatted(setting, result.perSecond(), result.cpuMicros(), result.cpuMicrosPerRound());
-    }
-
-    private static List<Member> startPlain(Path directory) {
-        List<Member> members = new ArrayList<>();
-        members.add(Hosts.GROUP.dataDir(directory.resolve("member-0")).start(Hosts.LOOPBACK));
-        for (int i = 1; i < 3; i++) {
-            members.add(Hosts.GROUP
-                    .dataDir(directory.resolve("member-" + i))
-                    .join(Hosts.LOOPBACK, members.get(0).self().address()));
-        }
-        return members;
     }
 
     private static List<Member> leaders(List<Host> hosts, int groups) {

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -49,6 +50,18 @@ final class Hosts {
         return IntStream.range(0, count)
                 .mapToObj(i -> start(directory.resolve("host-" + i), LOOPBACK))
                 .toList();
+    }
+
+    /** Starts three members without hosts, of which the first leads. */
+    static List<Member> startPlainMembers(Path directory) {
+        List<Member> members = new ArrayList<>();
+        members.add(GROUP.dataDir(directory.resolve("member-0")).start(LOOPBACK));
+        for (int i = 1; i < 3; i++) {
+            members.add(GROUP
+                    .dataDir(directory.resolve("member-" + i))
+                    .join(LOOPBACK, members.get(0).self().address()));
+        }
+        return members;
     }
 
     static PandoClient connect(List<Host> hosts) {
