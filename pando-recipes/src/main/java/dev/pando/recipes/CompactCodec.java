@@ -1,6 +1,8 @@
 package dev.pando.recipes;
 
 import dev.pando.Codec;
+import dev.pando.recipes.wire.ArrayOutput;
+import dev.pando.recipes.wire.BufferInput;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -58,65 +60,6 @@ abstract class CompactCodec<T> implements Codec<T> {
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "Cannot decode " + length + " bytes as a recipe's command or result: " + e, e);
-        }
-    }
-
-    /** Collects bytes without the lock that {@code ByteArrayOutputStream} takes for each of them. */
-    private static final class ArrayOutput extends OutputStream {
-        /** Holds the small fields that precede or follow a value. */
-        private static final int SPARE_BYTES = 32;
-
-        private byte[] bytes = new byte[SPARE_BYTES];
-        private int size;
-
-        @Override
-        public void write(int value) {
-            reserve(1);
-            bytes[size] = (byte) value;
-            size++;
-        }
-
-        @Override
-        public void write(byte[] source, int offset, int length) {
-            reserve(length);
-            System.arraycopy(source, offset, bytes, size, length);
-            size += length;
-        }
-
-        private void reserve(int length) {
-            int needed = Math.addExact(size, length);
-            if (needed > bytes.length) {
-                bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(needed, SPARE_BYTES)));
-            }
-        }
-
-        byte[] toByteArray() {
-            return Arrays.copyOf(bytes, size);
-        }
-    }
-
-    private static final class BufferInput extends InputStream {
-        private final ByteBuffer buffer;
-
-        BufferInput(ByteBuffer buffer) {
-            this.buffer = buffer;
-        }
-
-        @Override
-        public int read() {
-            return buffer.hasRemaining() ? Byte.toUnsignedInt(buffer.get()) : -1;
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) {
-            int count = Math.min(length, buffer.remaining());
-            buffer.get(target, offset, count);
-            return count == 0 && length > 0 ? -1 : count;
-        }
-
-        @Override
-        public int available() {
-            return buffer.remaining();
         }
     }
 }

@@ -92,7 +92,11 @@ final class MapMachine extends LimitedMachine<MapCommand, MapCommand.Result> {
     }
 
     private static long sizeOf(String key, int valueBytes) {
-        return ENTRY_BYTES + 2L * key.length() + valueBytes;
+        return sizeOf(key.length(), valueBytes);
+    }
+
+    static long sizeOf(int keyLength, int valueBytes) {
+        return ENTRY_BYTES + 2L * keyLength + valueBytes;
     }
 
     /** Returns by how much puts and removals of distinct keys grow the map. */

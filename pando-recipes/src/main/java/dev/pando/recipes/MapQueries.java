@@ -2,6 +2,7 @@ package dev.pando.recipes;
 
 import dev.pando.CompactedException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -45,9 +46,7 @@ final class MapQueries {
         int limit = Math.max(1, Math.min(query.limit(), MAX_PAGE_KEYS));
         List<MapBatch.Item> items = new ArrayList<>();
         long bytes = 0;
-        for (Map.Entry<String, MapValue> entry :
-                valuesAt(readVersion, query, limit + 1, later).entrySet()) {
-            MapBatch.Item item = new MapBatch.Item(0, entry.getKey(), entry.getValue(), false);
+        for (MapBatch.Item item : valuesAt(readVersion, query, limit + 1, later)) {
             bytes += item.maxBytes();
             if (items.size() == limit || (bytes > MAX_BATCH_BYTES && !items.isEmpty())) {
                 return new MapBatch(version, 1, history.isPersistent(), items);
@@ -58,34 +57,33 @@ final class MapQueries {
     }
 
     /**
-     * Returns the first {@code count} keys of a range as they were at a version. Keys that have not changed since come
+     * Returns at least the first {@code count} keys of a range as they were at a version. Keys that have not changed since come
      * from the table, and the others from the change that replaced their value.
      */
-    private NavigableMap<String, MapValue> valuesAt(
+    private List<MapBatch.Item> valuesAt(
             long version, MapCommand.Page range, int count, List<MapChange> later) {
-        NavigableMap<String, MapValue> found = new TreeMap<>();
+        List<MapBatch.Item> found = new ArrayList<>();
         values.scan(range.first(), (key, value) -> {
             if (!key.startsWith(range.prefix())) {
                 return false;
             }
             if (value.version() <= version) {
-                found.put(key, value);
+                found.add(new MapBatch.Item(0, key, value, false));
             }
             return found.size() < count;
         });
+        String lastKey = found.size() < count ? null : found.get(count - 1).key();
         for (MapChange change : later) {
             String key = change.key();
             MapValue before = change.before();
             if (before != null
                     && before.version() <= version
                     && key.compareTo(range.first()) >= 0
-                    && (found.size() < count || key.compareTo(found.lastKey()) < 0)) {
-                found.put(key, before);
-                if (found.size() > count) {
-                    found.pollLastEntry();
-                }
+                    && (lastKey == null || key.compareTo(lastKey) < 0)) {
+                found.add(new MapBatch.Item(0, key, before, false));
             }
         }
+        found.sort(Comparator.comparing(MapBatch.Item::key));
         return found;
     }
 

@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,14 @@ public final class MapValue implements ExpiringTable.Expiring {
             long version = Wire.readNumber(in);
             long expiry = Wire.readNumber(in);
             return new MapValue(bytes, version, expiry == 0 ? Deadlines.NEVER : expiry - 1);
+        }
+
+        @Override
+        public long skipPermanent(int nameLength, ByteBuffer in) {
+            int length = Wire.skipBytes(in);
+            long version = Wire.tryReadNumber(in);
+            long expiry = Wire.tryReadNumber(in);
+            return length < 0 || version < 0 || expiry != 0 ? -1 : MapMachine.sizeOf(nameLength, length);
         }
     };
 

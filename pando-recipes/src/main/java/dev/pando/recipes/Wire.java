@@ -50,7 +50,7 @@ final class Wire {
     static void writeText(DataOutput out, String text) throws IOException {
         if (isAscii(text)) {
             writeNumber(out, text.length());
-            out.writeBytes(text); // the low byte of each character
+            out.write(text.getBytes(US_ASCII));
             return;
         }
         ByteBuffer encoded = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
@@ -70,18 +70,48 @@ final class Wire {
     /** @throws java.nio.charset.CharacterCodingException if the bytes are not valid UTF-8 */
     static String readText(DataInput in) throws IOException {
         byte[] bytes = readBytes(in);
-        return isAscii(bytes)
+        return isAscii(bytes, 0, bytes.length)
                 ? new String(bytes, US_ASCII)
                 : UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     }
 
-    private static boolean isAscii(byte[] bytes) {
-        for (byte one : bytes) {
-            if (one < 0) {
+    private static boolean isAscii(byte[] bytes, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (bytes[i] < 0) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Reads a number that is not negative. Returns -1 if the buffer does not start with one. */
+    static long tryReadNumber(ByteBuffer in) {
+        long number = 0;
+        for (int shift = 0; shift < LAST_SHIFT && in.hasRemaining(); shift += 7) {
+            byte next = in.get();
+            number |= (next & 0x7fL) << shift;
+            if (next >= 0) {
+                return number;
+            }
+        }
+        return -1;
+    }
+
+    /** Skips a byte array, and returns its length; -1 if the buffer does not hold all of it. */
+    static int skipBytes(ByteBuffer in) {
+        long length = tryReadNumber(in);
+        if (length < 0 || length > in.remaining()) {
+            return -1;
+        }
+        in.position(in.position() + (int) length);
+        return (int) length;
+    }
+
+    /** Skips a text, and returns its length; -1 if it is not ASCII, or the buffer does not hold all of it. */
+    static int skipAscii(ByteBuffer in) {
+        int length = skipBytes(in);
+        int end = in.arrayOffset() + in.position();
+        return isAscii(in.array(), end - length, end) ? length : -1;
     }
 
     /** Writes an element of a list. */

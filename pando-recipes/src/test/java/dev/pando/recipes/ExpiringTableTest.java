@@ -125,4 +125,38 @@ final class ExpiringTableTest {
         assertThat(gone).hasSize(999).doesNotContain(5L);
         assertThat(table.size()).isEqualTo(1);
     }
+
+    /** Rows that are copied as they are encoded, and those that are decoded, alternate across many buffers. */
+    @Test
+    void restoreKeepsValuesWeightsAndDeadlinesAndReadsNothingBeyondTheTable() throws Exception {
+        Random random = new Random(3);
+        Map<String, MapValue> expected = new TreeMap<>();
+        for (int i = 0; i < 5_000; i++) {
+            byte[] content = new byte[random.nextInt(i % 100 == 0 ? 10_000 : 400)];
+            random.nextBytes(content);
+            long expiresAtMs = i % 7 == 0 ? i : Deadlines.NEVER;
+            expected.put(i + (i % 5 == 0 ? "é" : "e").repeat(i % 150), new MapValue(content, 1L << (i % 63), expiresAtMs));
+        }
+        ExpiringTable<MapValue> written = tableOfMap();
+        expected.forEach(written::put);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        written.view().writeTo(out);
+        out.write(new byte[] {1, 2, 3});
+
+        ExpiringTable<MapValue> restored = tableOfMap();
+        ByteArrayInputStream in = new ByteArrayInputStream(out.toByteArray());
+        restored.restore(in);
+
+        Map<String, MapValue> found = new TreeMap<>();
+        restored.scan("", (name, value) -> found.put(name, value) == null);
+        assertThat(found).isEqualTo(expected);
+        assertThat(restored.bytes()).isEqualTo(written.bytes());
+        assertThat(in.readAllBytes()).containsExactly(1, 2, 3);
+        restored.expire(5_000, (name, value) -> {});
+        assertThat(restored.size()).isEqualTo(5_000 - 715);
+    }
+
+    private static ExpiringTable<MapValue> tableOfMap() {
+        return new ExpiringTable<>(MapValue.FORMAT, (key, value) -> MapMachine.sizeOf(key.length(), value.length()));
+    }
 }
