@@ -14,6 +14,9 @@ public final class SnapshotOutput implements AutoCloseable {
      */
     private static final int UNCOMPRESSED_CHUNKS = 15;
 
+    /** The content beyond this size gets the {@link QuickDeflater}, because the JDK's would take seconds of CPU time. */
+    private static final long TIGHTLY_COMPRESSED_BYTES = 8 << 20;
+
     private final Disk.File file;
     private final int syncBytes;
     private final long id;
@@ -23,7 +26,8 @@ public final class SnapshotOutput implements AutoCloseable {
     /** The content of the chunk being built, after space for its header. */
     private final byte[] content = new byte[ChunkFormat.HEADER_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
 
-    private final byte[] deflated = new byte[ChunkFormat.HEADER_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
+    private final byte[] deflated = new byte[QuickDeflater.outputBytesFor(content.length)];
+    private final QuickDeflater quickDeflater = new QuickDeflater(deflated);
     private int filled;
 
     /** The number of chunks until compression is tried again. */
@@ -99,6 +103,15 @@ public final class SnapshotOutput implements AutoCloseable {
             chunksUntilCompression--;
             return 0;
         }
+        int length = contentBytes < TIGHTLY_COMPRESSED_BYTES
+                ? deflateTightly(limit)
+                : quickDeflater.deflate(content, ChunkFormat.HEADER_BYTES, filled, limit);
+        boolean compressesWell = length > 0 && length <= filled - filled / 3;
+        chunksUntilCompression = compressesWell ? 0 : UNCOMPRESSED_CHUNKS;
+        return length;
+    }
+
+    private int deflateTightly(int limit) {
         deflater.reset();
         deflater.setInput(content, ChunkFormat.HEADER_BYTES, filled);
         deflater.finish();
@@ -106,8 +119,6 @@ public final class SnapshotOutput implements AutoCloseable {
         while (!deflater.finished() && length < limit) {
             length += deflater.deflate(deflated, ChunkFormat.HEADER_BYTES + length, limit - length);
         }
-        boolean compressesWell = deflater.finished() && length <= filled - filled / 3;
-        chunksUntilCompression = compressesWell ? 0 : UNCOMPRESSED_CHUNKS;
         return deflater.finished() ? length : 0;
     }
 
