@@ -1,5 +1,6 @@
 package dev.pando.internal.loop;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -7,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +80,7 @@ public final class StallWatchdog {
 
     private void report(Watch stalled, Thread thread) {
         StackTraceElement[] stack = thread.getStackTrace();
-        if (isInStorage(stack) || !stalled.isSameTask()) {
+        if (isPandosOwnWork(stack) || !stalled.isSameTask()) {
             return;
         }
         for (Watch watch : watches.values()) {
@@ -92,15 +94,22 @@ public final class StallWatchdog {
                 new StalledHere(stack));
     }
 
-    /** Whether the innermost frame outside the JDK is in Pando's storage. A slow disk is reported elsewhere. */
-    private static boolean isInStorage(StackTraceElement[] stack) {
-        for (StackTraceElement frame : stack) {
-            String module = frame.getModuleName();
-            if (module == null || !(module.startsWith("java.") || module.startsWith("jdk."))) {
-                return frame.getClassName().startsWith("dev.pando.storage.");
-            }
+    /** Whether the thread waits for Pando's storage, which reports a slow disk itself, or runs only a recipe's code. */
+    private static boolean isPandosOwnWork(StackTraceElement[] stack) {
+        List<String> classes = Stream.of(stack)
+                .filter(frame -> !isInJdk(frame))
+                .map(StackTraceElement::getClassName)
+                .toList();
+        if (!classes.isEmpty() && classes.get(0).startsWith("dev.pando.storage.")) {
+            return true;
         }
-        return false;
+        return classes.stream().anyMatch(name -> name.startsWith("dev.pando.recipes."))
+                && classes.stream().allMatch(name -> name.startsWith("dev.pando."));
+    }
+
+    private static boolean isInJdk(StackTraceElement frame) {
+        String module = frame.getModuleName();
+        return module != null && (module.startsWith("java.") || module.startsWith("jdk."));
     }
 
     /** The last sample of one executor. Accessed only by the sampling thread. */

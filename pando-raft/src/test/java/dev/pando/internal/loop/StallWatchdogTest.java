@@ -83,6 +83,21 @@ final class StallWatchdogTest {
     }
 
     @Test
+    void recipeIsNotApplicationCodeUnlessItCallsOrIsCalledByTheApplication() throws InterruptedException {
+        StackTraceElement inRecipe = new StackTraceElement("dev.pando.recipes.MapMachine", "restore", null, 1);
+        StackTraceElement inRuntime = new StackTraceElement("dev.pando.runtime.A", "read", null, 1);
+        beginAt(IN_JDK, inRuntime, inRecipe, inRuntime, IN_JDK);
+        sample(100);
+        assertThat(messages).isEmpty();
+
+        beginAt(IN_APPLICATION, inRecipe, inRuntime);
+        sample(100);
+        beginAt(inRecipe, IN_APPLICATION, inRuntime);
+        sample(100);
+        assertThat(messages).hasSize(2);
+    }
+
+    @Test
     void aThreadThatHoldsTwoLoopsIsReportedOnce() {
         TaskTracker inner = new TaskTracker();
         watchdog.watch(inner, this::stalled);
