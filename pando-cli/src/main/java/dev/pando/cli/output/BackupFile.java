@@ -26,6 +26,9 @@ public final class BackupFile {
 
     private static final int ATTEMPTS = 3;
 
+    /** The bytes between fsyncs. One fsync of a whole large backup would stall a member that uses the same disk. */
+    private static final int SYNC_BYTES = 1 << 20;
+
     private final CliContext environment;
     private final Path file;
 
@@ -106,7 +109,7 @@ public final class BackupFile {
                         StandardOpenOption.WRITE);
                 Progress progress = Progress.of(environment, "backup", -1, " MB", 1_000_000);
                 OutputStream out =
-                        new BufferedOutputStream(counted(Channels.newOutputStream(channel), progress), 1 << 16)) {
+                        new BufferedOutputStream(streamTo(channel, progress), 1 << 16)) {
             Backup backup = origin.backup(out);
             out.flush();
             channel.force(true);
@@ -114,15 +117,20 @@ public final class BackupFile {
         }
     }
 
-    private static OutputStream counted(OutputStream out, Progress progress) {
-        return new FilterOutputStream(out) {
+    private static OutputStream streamTo(FileChannel channel, Progress progress) {
+        return new FilterOutputStream(Channels.newOutputStream(channel)) {
             private long bytes;
+            private long syncedBytes;
 
             @Override
             public void write(byte[] source, int offset, int length) throws IOException {
                 out.write(source, offset, length);
                 bytes += length;
                 progress.stepTo(bytes);
+                if (bytes - syncedBytes >= SYNC_BYTES) {
+                    channel.force(false);
+                    syncedBytes = bytes;
+                }
             }
         };
     }
