@@ -1,6 +1,7 @@
 package dev.pando.runtime.divergence;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,46 +22,64 @@ final class CheckpointHistory {
     /** The number of latest commands that are always kept, so that a mismatch in them is reported by exact index. */
     private static final int LATEST = 5;
 
-    /** In index order. */
-    private List<Checkpoint> checkpoints = new ArrayList<>();
+    /** The first {@link #size} elements are the checkpoints, in index order. */
+    private Checkpoint[] checkpoints = new Checkpoint[0];
+
+    // Thinning runs every few hundred commands. It reads these copies, which is much faster than visiting each object.
+    private long[] indexes = new long[0];
+    private byte[] ranks = new byte[0];
+
+    private int size;
 
     static int rank(long previousIndex, long index) {
         return Long.SIZE - 1 - Long.numberOfLeadingZeros(index ^ previousIndex);
     }
 
     void add(Checkpoint checkpoint) {
-        checkpoints.add(checkpoint);
+        if (size == checkpoints.length) {
+            resize(size + size / 2 + LATEST);
+        }
+        checkpoints[size] = checkpoint;
+        indexes[size] = checkpoint.index();
+        ranks[size] = (byte) checkpoint.rank();
+        size++;
+    }
+
+    private void resize(int capacity) {
+        checkpoints = Arrays.copyOf(checkpoints, capacity);
+        indexes = Arrays.copyOf(indexes, capacity);
+        ranks = Arrays.copyOf(ranks, capacity);
     }
 
     int size() {
-        return checkpoints.size();
+        return size;
     }
 
     Checkpoint first() {
-        return checkpoints.isEmpty() ? Checkpoint.ORIGIN : checkpoints.get(0);
+        return size == 0 ? Checkpoint.ORIGIN : checkpoints[0];
     }
 
     Checkpoint last() {
-        return checkpoints.isEmpty() ? Checkpoint.ORIGIN : checkpoints.get(checkpoints.size() - 1);
+        return size == 0 ? Checkpoint.ORIGIN : checkpoints[size - 1];
     }
 
     @Nullable Checkpoint find(long index) {
         int position = countUpTo(index) - 1;
-        return position >= 0 && checkpoints.get(position).index() == index ? checkpoints.get(position) : null;
+        return position >= 0 && indexes[position] == index ? checkpoints[position] : null;
     }
 
     /** Returns the latest checkpoint before an index. */
     Checkpoint before(long index) {
         int count = countUpTo(index - 1);
-        return count == 0 ? Checkpoint.ORIGIN : checkpoints.get(count - 1);
+        return count == 0 ? Checkpoint.ORIGIN : checkpoints[count - 1];
     }
 
     private int countUpTo(long index) {
         int low = 0;
-        int high = checkpoints.size();
+        int high = size;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (checkpoints.get(middle).index() <= index) {
+            if (indexes[middle] <= index) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -71,17 +90,33 @@ final class CheckpointHistory {
 
     /** Forgets checkpoints until at most {@code limit} remain, or until the density is {@link #MIN_DENSITY}. */
     void thin(int limit) {
-        checkpoints = after(0, limit, MIN_DENSITY);
+        int[] kept = select(0, limit, MIN_DENSITY);
+        Checkpoint[] before = checkpoints;
+        checkpoints = new Checkpoint[before.length];
+        size = kept.length;
+        for (int i = 0; i < size; i++) {
+            checkpoints[i] = before[kept[i]];
+            indexes[i] = indexes[kept[i]];
+            ranks[i] = ranks[kept[i]];
+        }
+        if (size < checkpoints.length / 4) {
+            resize(size);
+        }
     }
 
     /** Returns the checkpoints after an index, at the highest density that has at most {@code limit} of them. */
     List<Checkpoint> after(long index, int limit, int minDensity) {
-        int from = countUpTo(index);
-        long lastIndex = last().index();
-        byte[] densities = new byte[checkpoints.size()];
+        return Arrays.stream(select(countUpTo(index), limit, minDensity))
+                .mapToObj(position -> checkpoints[position])
+                .toList();
+    }
+
+    /** Like {@link #after}, but takes and returns positions. */
+    private int[] select(int from, int limit, int minDensity) {
+        byte[] densities = new byte[size];
         int[] countsByDensity = new int[Long.SIZE + 1];
-        for (int position = from; position < checkpoints.size(); position++) {
-            densities[position] = (byte) lowestDensityThatKeeps(position, lastIndex);
+        for (int position = from; position < size; position++) {
+            densities[position] = (byte) lowestDensityThatKeeps(position);
             countsByDensity[densities[position]]++;
         }
         int density = -1;
@@ -90,21 +125,22 @@ final class CheckpointHistory {
             density++;
             count += countsByDensity[density];
         }
-        List<Checkpoint> selected = new ArrayList<>(count);
-        for (int position = from; position < checkpoints.size(); position++) {
+        int[] selected = new int[count];
+        int found = 0;
+        for (int position = from; position < size; position++) {
             if (densities[position] <= density) {
-                selected.add(checkpoints.get(position));
+                selected[found] = position;
+                found++;
             }
         }
         return selected;
     }
 
-    private int lowestDensityThatKeeps(int position, long lastIndex) {
-        if (position == 0 || position >= checkpoints.size() - LATEST) {
+    private int lowestDensityThatKeeps(int position) {
+        if (position == 0 || position >= size - LATEST) {
             return 0;
         }
-        Checkpoint checkpoint = checkpoints.get(position);
-        long age = lastIndex - checkpoint.index();
-        return Long.SIZE - Long.numberOfLeadingZeros(age >>> checkpoint.rank());
+        long age = indexes[size - 1] - indexes[position];
+        return Long.SIZE - Long.numberOfLeadingZeros(age >>> ranks[position]);
     }
 }
