@@ -1,5 +1,7 @@
 package dev.pando.runtime.append;
 
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ public final class AppendRouter {
     private final CommandValidator validator;
     private final PeerConnections peers;
     private final AppendAdmission admission;
+    private final GroupCommit groupCommit;
     private final SessionOpener opener;
     private final ClientAcknowledger clients;
     private final ForwardedAppends inTransit;
@@ -42,6 +46,7 @@ public final class AppendRouter {
     /** On the leader: for each other member, where the log ended after that member's latest append. */
     private final Map<MemberId, Long> awaitedIndexes = new HashMap<>();
 
+    /** @param syncNanos returns how long the disk has delayed the latest commit */
     public AppendRouter(
             NodeContext node,
             SessionTable sessions,
@@ -49,12 +54,14 @@ public final class AppendRouter {
             CommandValidator validator,
             SeedWriteGate seedGate,
             PeerConnections peers,
-            @Nullable CommandResultSource results) {
+            @Nullable CommandResultSource results,
+            LongSupplier syncNanos) {
         this.node = node;
         this.sessions = sessions;
         this.memberSession = memberSession;
         this.results = results;
         this.admission = new AppendAdmission(node, sessions, validator, seedGate);
+        this.groupCommit = new GroupCommit(node.loop(), syncNanos);
         this.validator = validator;
         this.peers = peers;
         this.held = new HeldRequests(node);
@@ -109,8 +116,14 @@ public final class AppendRouter {
 
     /** Handles an append that another member sent to this one as leader, for itself or for a client. */
     public void fromMember(Connection connection, MemberId sender, Packet.Append append) {
-        admission.propose(append, append.forwarded() ? null : sender, rejection -> node.respond(connection, rejection));
-        awaitedIndexes.put(sender, node.core().lastIndex());
+        inNextBatch(append, () -> {
+            admission.propose(append, append.forwarded() ? null : sender, rejection -> node.respond(connection, rejection));
+            awaitedIndexes.put(sender, node.core().lastIndex());
+        });
+    }
+
+    private void inNextBatch(Packet.Append append, Runnable proposal) {
+        groupCommit.submit(append.payloads().size(), LoopHandlers.weight(append), proposal);
     }
 
     /** Returns whether a member has sent this leader appends that may be at or after the index. */
@@ -159,7 +172,7 @@ public final class AppendRouter {
 
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {
         if (node.isLeader()) {
-            admission.propose(append, sender, reject);
+            inNextBatch(append, () -> admission.propose(append, sender, reject));
         } else if (isTooLargeForLeader(append)) {
             int bytes = append.payloads().get(0).length; // so large a payload is alone in its packet
             String why = OversizedPayloads.reason(bytes, node.entryLimit().forCalls());
@@ -230,21 +243,45 @@ public final class AppendRouter {
     /** Handles a client's request to close its session, once a future has completed on the node's loop. */
     public void closeForClient(Connection client, Packet.CloseSession close, CompletableFuture<Void> mayClose) {
         clients.attach(close.session(), client);
-        CompletableFuture<?> unused = mayClose.thenRun(() -> opener.close(client, close));
+        CompletableFuture<?> unused = mayClose.thenRun(() -> close(client, close));
     }
 
     /** Handles a request to close a client's session that another member has forwarded. */
     public void closeForMember(Connection sender, Packet.CloseSession close) {
+        close(sender, close);
+    }
+
+    private void close(Connection sender, Packet.CloseSession close) {
+        groupCommit.flush(); // the session's last appends come first
         opener.close(sender, close);
     }
 
     public void applied(List<LogEntry> entries) {
         clients.applied(entries);
         admission.becomeReady();
+        if (node.isLeader()) {
+            reportCommit(entries);
+        }
+    }
+
+    private void reportCommit(List<LogEntry> entries) {
+        int callers = 0;
+        long lastIndex = 0;
+        for (EntryRun run : Entries.runsOf(entries)) {
+            callers += run.first().sequence() == 0 ? 0 : run.size();
+            lastIndex = run.first().index() + run.size() - 1;
+        }
+        groupCommit.committed(callers, node.core().lastIndex() - lastIndex);
+    }
+
+    /** Drops the appends that wait for the next batch, because the node has stopped. */
+    public void stop() {
+        groupCommit.clear();
     }
 
     /** Asks clients to retry, because forwarded requests may be lost. */
     public void leaderChanged() {
+        groupCommit.clear();
         admission.leaderChanged();
         awaitedIndexes.clear();
         inTransit.clear();

@@ -62,6 +62,7 @@ public final class AsyncLogWriter implements ClusterHealth.LogWriter {
     /** When the write that is in flight, or waiting for disk space, was started. */
     private long sinceNanos;
 
+    private long latestWriteNanos;
     private boolean failed;
 
     /** Whether nothing was written since the store was last notified that the log is idle. */
@@ -194,6 +195,11 @@ public final class AsyncLogWriter implements ClusterHealth.LogWriter {
     /** How long the current write has waited for the disk or for disk space; 0 if none is waiting. */
     public long waitingNanos() {
         return writing || space.isFull() ? node.nanoTime() - sinceNanos : 0;
+    }
+
+    /** How long the last finished write took, with its fsync. */
+    public long latestWriteNanos() {
+        return latestWriteNanos;
     }
 
     /** When the current write started, or the last one if none is in flight. */
@@ -401,6 +407,7 @@ public final class AsyncLogWriter implements ClusterHealth.LogWriter {
 
     private void written(List<Work> batch, List<Ready.Persist> persists) {
         writing = false;
+        latestWriteNanos = node.nanoTime() - sinceNanos;
         if (held.isEmpty() && waiting.isEmpty()) {
             space.recordSpaceAvailable();
         } else if (space.isFull()) {

@@ -26,6 +26,8 @@ public final class CommitLatencyTracker {
     /** The last index that was measured, or that precedes the batches in flight. */
     private long reached;
 
+    private long latestNanos;
+
     CommitLatencyTracker(EventLoop node, LatencyHistogram latencies, EventRecorder recorder) {
         this.node = node;
         this.latencies = latencies;
@@ -54,12 +56,18 @@ public final class CommitLatencyTracker {
         long now = node.nanoTime();
         while (size > 0 && indexes[first] <= commitIndex) {
             long entries = indexes[first] - reached;
-            latencies.record(now - nanos[first], entries, now);
-            recorder.committed(indexes[first], entries, now - nanos[first]);
+            latestNanos = now - nanos[first];
+            latencies.record(latestNanos, entries, now);
+            recorder.committed(indexes[first], entries, latestNanos);
             reached = indexes[first];
             first = (first + 1) % indexes.length;
             size--;
         }
+    }
+
+    /** Returns how long the latest batch took to commit. */
+    public long latestNanos() {
+        return latestNanos;
     }
 
     /** Returns an empty ring to its initial size. */

@@ -45,6 +45,11 @@ enum Component {
         void tick(RaftNode node, NodeComponents components) {
             components.appends.tick();
         }
+
+        @Override
+        void stop(RaftNode node, NodeComponents components, RaftException reason) {
+            components.appends.stop();
+        }
     },
 
     MEMBER_SESSION {

@@ -243,7 +243,7 @@ public final class NodeComponents {
         PressureCompaction.Machines snapshotter = config.isWitness() ? witnessCompaction : machines;
         pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
         compactions = new CompactionRequests(node, resources, compactor, retention, snapshotter);
-        appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);
+        appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines, this::syncNanos);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
         sessionCleanup = new SessionCleanup(node, sessions, machines);
@@ -312,5 +312,10 @@ public final class NodeComponents {
         if (!installer.isPending()) {
             snapshots.fetch(request);
         }
+    }
+
+    /** Followers with faster disks can commit an entry before the leader's own write ends. */
+    private long syncNanos() {
+        return Math.min(writer.latestWriteNanos(), monitor.commitTimes().latestNanos());
     }
 }

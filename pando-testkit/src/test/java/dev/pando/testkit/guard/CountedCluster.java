@@ -17,13 +17,17 @@ import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Three production members on one thread, in virtual time. There are no faults and all delays are fixed, so every run
@@ -52,7 +56,9 @@ final class CountedCluster {
         LEADER,
         FOLLOWER,
         CLIENT_OF_LEADER,
-        CLIENT_OF_FOLLOWER
+        CLIENT_OF_FOLLOWER,
+        /** Sixteen clients of the leader, in turn. */
+        SEPARATE_CLIENTS
     }
 
     /** How the application uses the cluster. */
@@ -82,7 +88,7 @@ final class CountedCluster {
         this(Route.LEADER, timing, api);
     }
 
-    private CountedCluster(Route route, Timing timing, Api api) {
+    CountedCluster(Route route, Timing timing, Api api) {
         this.timing = timing;
         this.api = api;
         long delayNanos = timing.networkNanos();
@@ -94,16 +100,24 @@ final class CountedCluster {
         submitter = switch (route) {
             case LEADER -> api == Api.RAW_LOG ? leader.log()::appendAsync : leader.machine(Counter.TYPE)::submitAsync;
             case FOLLOWER -> follower.machine(Counter.TYPE)::submitAsync;
-            case CLIENT_OF_LEADER -> clientOf(1);
-            case CLIENT_OF_FOLLOWER -> clientOf(2);
+            case CLIENT_OF_LEADER -> clientOf(1, 4);
+            case CLIENT_OF_FOLLOWER -> clientOf(2, 4);
+            case SEPARATE_CLIENTS -> separateClients();
         };
     }
 
-    private Function<byte[], CompletableFuture<?>> clientOf(int member) {
+    private Function<byte[], CompletableFuture<?>> separateClients() {
+        List<Function<byte[], CompletableFuture<?>>> clients =
+                IntStream.range(4, 20).mapToObj(number -> clientOf(1, number)).toList();
+        AtomicInteger calls = new AtomicInteger();
+        return command -> clients.get(calls.getAndIncrement() % clients.size()).apply(command);
+    }
+
+    private Function<byte[], CompletableFuture<?>> clientOf(int member, int number) {
         ThreadlessClient client = new ThreadlessClient(
                 new CountedLoop(time, tally, 0),
-                new CountedTransport(network.transport(host(4)), tally),
-                new SeededRandom(4),
+                new CountedTransport(network.transport(host(number)), tally),
+                new SeededRandom(number),
                 List.of(address(member)));
         return command -> client.submit(Counter.TYPE, command);
     }
@@ -161,6 +175,18 @@ final class CountedCluster {
         application.scheduleNext();
         runUntil(() -> application.completed == commands);
         time.runFor(20_000_000);
+    }
+
+    /** Submits commands at the given intervals, whether or not earlier ones have completed. Returns their latencies. */
+    List<Long> runArrivals(int commands, LongSupplier intervalNanos) {
+        List<Long> latencies = new ArrayList<>();
+        for (int i = 0; i < commands; i++) {
+            long startNanos = nowNanos();
+            submitter.apply(new byte[256]).thenRun(() -> latencies.add(nowNanos() - startNanos));
+            time.runFor(intervalNanos.getAsLong());
+        }
+        runUntil(() -> latencies.size() == commands);
+        return latencies;
     }
 
     long nowNanos() {
