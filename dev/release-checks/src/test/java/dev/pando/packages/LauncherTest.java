@@ -106,7 +106,15 @@ final class LauncherTest {
                 .containsPattern(" MaxInlineLevel += 15 ")
                 .containsPattern(" FreqInlineSize += 60 ")
                 .containsPattern(" G1ExpandByPercentOfAvailable += 1 ")
+                .containsPattern(" MinHeapFreeRatio += 10 ")
                 .doesNotContain("warning");
+    }
+
+    @Test
+    void freeRatioThatTheUserSetIsKept() throws Exception {
+        fakeJava("25");
+
+        assertThat(tuning("JAVA_TOOL_OPTIONS=-XX:MinHeapFreeRatio=30 pando run")).doesNotContain("FreeRatio=10");
     }
 
     @Test
