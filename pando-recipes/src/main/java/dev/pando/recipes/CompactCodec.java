@@ -9,10 +9,7 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** The base class of the recipes' hand-written binary codecs. */
 abstract class CompactCodec<T> implements Codec<T> {

@@ -4,9 +4,6 @@ import dev.pando.CompactedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Serves a map's listings and watches from its table and history. Runs on the state machine thread. */
@@ -60,8 +57,7 @@ final class MapQueries {
      * Returns at least the first {@code count} keys of a range as they were at a version. Keys that have not changed since come
      * from the table, and the others from the change that replaced their value.
      */
-    private List<MapBatch.Item> valuesAt(
-            long version, MapCommand.Page range, int count, List<MapChange> later) {
+    private List<MapBatch.Item> valuesAt(long version, MapCommand.Page range, int count, List<MapChange> later) {
         List<MapBatch.Item> found = new ArrayList<>();
         values.scan(range.first(), (key, value) -> {
             if (!key.startsWith(range.prefix())) {

@@ -135,7 +135,8 @@ final class ExpiringTableTest {
             byte[] content = new byte[random.nextInt(i % 100 == 0 ? 10_000 : 400)];
             random.nextBytes(content);
             long expiresAtMs = i % 7 == 0 ? i : Deadlines.NEVER;
-            expected.put(i + (i % 5 == 0 ? "é" : "e").repeat(i % 150), new MapValue(content, 1L << (i % 63), expiresAtMs));
+            expected.put(
+                    i + (i % 5 == 0 ? "é" : "e").repeat(i % 150), new MapValue(content, 1L << (i % 63), expiresAtMs));
         }
         ExpiringTable<MapValue> written = tableOfMap();
         expected.forEach(written::put);

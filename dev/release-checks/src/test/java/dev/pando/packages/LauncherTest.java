@@ -114,7 +114,8 @@ final class LauncherTest {
     void freeRatioThatTheUserSetIsKept() throws Exception {
         fakeJava("25");
 
-        assertThat(tuning("JAVA_TOOL_OPTIONS=-XX:MinHeapFreeRatio=30 pando run")).doesNotContain("FreeRatio=10");
+        assertThat(tuning("JAVA_TOOL_OPTIONS=-XX:MinHeapFreeRatio=30 pando run"))
+                .doesNotContain("FreeRatio=10");
     }
 
     @Test

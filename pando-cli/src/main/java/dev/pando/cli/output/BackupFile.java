@@ -108,8 +108,7 @@ public final class BackupFile {
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE);
                 Progress progress = Progress.of(environment, "backup", -1, " MB", 1_000_000);
-                OutputStream out =
-                        new BufferedOutputStream(streamTo(channel, progress), 1 << 16)) {
+                OutputStream out = new BufferedOutputStream(streamTo(channel, progress), 1 << 16)) {
             Backup backup = origin.backup(out);
             out.flush();
             channel.force(true);

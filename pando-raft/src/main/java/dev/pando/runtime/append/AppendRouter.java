@@ -117,7 +117,8 @@ public final class AppendRouter {
     /** Handles an append that another member sent to this one as leader, for itself or for a client. */
     public void fromMember(Connection connection, MemberId sender, Packet.Append append) {
         inNextBatch(append, () -> {
-            admission.propose(append, append.forwarded() ? null : sender, rejection -> node.respond(connection, rejection));
+            admission.propose(
+                    append, append.forwarded() ? null : sender, rejection -> node.respond(connection, rejection));
             awaitedIndexes.put(sender, node.core().lastIndex());
         });
     }

@@ -1,6 +1,5 @@
 package dev.pando.runtime.divergence;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -243,7 +243,8 @@ public final class NodeComponents {
         PressureCompaction.Machines snapshotter = config.isWitness() ? witnessCompaction : machines;
         pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
         compactions = new CompactionRequests(node, resources, compactor, retention, snapshotter);
-        appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines, this::syncNanos);
+        appends =
+                new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines, this::syncNanos);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
         sessionCleanup = new SessionCleanup(node, sessions, machines);

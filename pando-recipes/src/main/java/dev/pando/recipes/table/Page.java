@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a {@link PackedTree}: rows in ascending order, packed without gaps into one array. The array has the same
- * size in nearly all pages, and rows move within it, so a change leaves no garbage behind. 
+ * size in nearly all pages, and rows move within it, so a change leaves no garbage behind.
  *
  * <p>While a {@link TreeView} has yet to read the page, the page records how to undo each change. That takes much less
  * memory than a copy. The view's thread reads the page under its monitor, so every change of a leaf holds that monitor.
@@ -46,7 +46,12 @@ final class Page {
      *
      * @param totalRows the size of this record and the earlier ones, in which each counts as at least one row
      */
-    private record Undo(int slot, int addedRows, List<Row> removed, int totalRows, @Nullable Undo earlier) {
+    private record Undo(
+            int slot,
+            int addedRows,
+            List<Row> removed,
+            int totalRows,
+            @Nullable Undo earlier) {
         static final Undo NOTHING = new Undo(0, 0, List.of(), 0, null);
     }
 

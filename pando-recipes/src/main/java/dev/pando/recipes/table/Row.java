@@ -98,7 +98,9 @@ public final class Row {
         while (same < shorter && bytes[keyStart + same] == other[otherKeyStart + same]) {
             same++;
         }
-        return same == shorter ? length - otherLength : rank(bytes[keyStart + same]) - rank(other[otherKeyStart + same]);
+        return same == shorter
+                ? length - otherLength
+                : rank(bytes[keyStart + same]) - rank(other[otherKeyStart + same]);
     }
 
     /**

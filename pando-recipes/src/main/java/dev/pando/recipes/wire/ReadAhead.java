@@ -18,7 +18,8 @@ public final class ReadAhead extends InputStream {
     /** @param items the number of items, which limits the size of the buffer */
     public ReadAhead(InputStream source, long items) {
         this.source = source;
-        this.buffer = ByteBuffer.allocate((int) Math.max(1, Math.min(MAX_BUFFER_BYTES, items))).limit(0);
+        this.buffer = ByteBuffer.allocate((int) Math.max(1, Math.min(MAX_BUFFER_BYTES, items)))
+                .limit(0);
     }
 
     /** States that at least this many bytes follow the item that is read next. */

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares the tree and its views with a {@link TreeMap}. A value that ends in "7" is attached instead of packed. */
 final class PackedTreeTest {
     /** UTF-8 and UTF-16 order some of these differently. */
-    private static final List<String> LETTERS = List.of("", "\0", "a", "é", "\ud7ff", "\ue000", "\uffff", "😀", "\udbff\udfff");
+    private static final List<String> LETTERS =
+            List.of("", "\0", "a", "é", "\ud7ff", "\ue000", "\uffff", "😀", "\udbff\udfff");
 
     private final Random random = new Random(1);
     private final PackedTree tree = new PackedTree();
@@ -74,14 +75,17 @@ final class PackedTreeTest {
     }
 
     private String randomKey(int maxPadding) {
-        String letters = random.ints(4, 0, LETTERS.size()).mapToObj(LETTERS::get).collect(Collectors.joining());
+        String letters =
+                random.ints(4, 0, LETTERS.size()).mapToObj(LETTERS::get).collect(Collectors.joining());
         return letters + "-".repeat(Math.floorMod(letters.hashCode(), maxPadding));
     }
 
     private void checkScan(String first) {
         List<Map.Entry<String, String>> scanned = new ArrayList<>();
         tree.scan(row(first, ""), row -> scanned.add(Map.entry(row.key(), valueOf(row))) && scanned.size() < 100);
-        assertThat(scanned).isEqualTo(expected.tailMap(first).entrySet().stream().limit(100).toList());
+        assertThat(scanned)
+                .isEqualTo(
+                        expected.tailMap(first).entrySet().stream().limit(100).toList());
     }
 
     /** Long keys make the tree deep. Views overlap, are written in any order, or are never written. */

@@ -27,7 +27,8 @@ final class SlowDiskTest {
     private static double syncsPerCommand(CountedCluster cluster, int callers) {
         int rounds = 30;
         long[] completedNanos = new long[(rounds + 10) * callers];
-        cluster.runCommands(completedNanos.length, callers, 256, count -> completedNanos[count - 1] = cluster.nowNanos());
+        cluster.runCommands(
+                completedNanos.length, callers, 256, count -> completedNanos[count - 1] = cluster.nowNanos());
         return (double) (completedNanos[(rounds + 5) * callers] - completedNanos[5 * callers]) / rounds / SYNC_NANOS;
     }
 
@@ -58,7 +59,9 @@ final class SlowDiskTest {
         LongSupplier interval = () -> (long) (SYNC_NANOS / perSync * (isRandom ? random.nextExponential() : 1));
         cluster.runArrivals((int) (100 * perSync), interval);
 
-        List<Long> sorted = cluster.runArrivals((int) (600 * perSync), interval).stream().sorted().toList();
+        List<Long> sorted = cluster.runArrivals((int) (600 * perSync), interval).stream()
+                .sorted()
+                .toList();
 
         assertThat(sorted.get(sorted.size() / 2) / (double) SYNC_NANOS).isLessThan(1.65);
         assertThat(sorted.get(sorted.size() * 99 / 100) / (double) SYNC_NANOS).isLessThan(2.2);

@@ -34,20 +34,25 @@ public final class Callers {
         List<Host> hosts = Hosts.startThree(directory);
         Hosts.createGroups(hosts, 1);
         List<String> leaderAddress = List.of(members.get(0).self().address());
-        List<PandoClient> clients = Stream.generate(() -> PandoClient.connect(leaderAddress)).limit(CALLERS).toList();
+        List<PandoClient> clients = Stream.generate(() -> PandoClient.connect(leaderAddress))
+                .limit(CALLERS)
+                .toList();
 
         Machine<ByteBuffer, Long> leader = members.get(0).machine(Hosts.TYPE);
         Map<String, List<Machine<ByteBuffer, Long>>> routes = new LinkedHashMap<>();
         routes.put("at the leader", List.of(leader));
         routes.put("at a follower", List.of(members.get(1).machine(Hosts.TYPE)));
         routes.put("on one client", List.of(clients.get(0).machine(Hosts.TYPE)));
-        routes.put("on a client each", clients.stream().map(client -> client.machine(Hosts.TYPE)).toList());
+        routes.put(
+                "on a client each",
+                clients.stream().map(client -> client.machine(Hosts.TYPE)).toList());
         routes.put("at a host", List.of(Hosts.member(hosts.get(0), 0).machine(Hosts.TYPE)));
         routes.values().forEach(route -> rate(route, CALLERS, 8)); // warms up
 
         Medians results = new Medians();
         for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
-            routes.forEach((name, route) -> results.add("16 callers " + name + ", per s", rate(route, CALLERS, seconds)));
+            routes.forEach(
+                    (name, route) -> results.add("16 callers " + name + ", per s", rate(route, CALLERS, seconds)));
             results.add("1 caller at the leader, per s", rate(List.of(leader), 1, seconds));
             SteadyLoad steady = new SteadyLoad(Duration.ofMillis(1), () -> leader.submitAsync(COMMAND.duplicate()));
             Thread.sleep((long) (1_000 * seconds));

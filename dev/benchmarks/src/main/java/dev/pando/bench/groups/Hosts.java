@@ -57,8 +57,7 @@ final class Hosts {
         List<Member> members = new ArrayList<>();
         members.add(GROUP.dataDir(directory.resolve("member-0")).start(LOOPBACK));
         for (int i = 1; i < 3; i++) {
-            members.add(GROUP
-                    .dataDir(directory.resolve("member-" + i))
+            members.add(GROUP.dataDir(directory.resolve("member-" + i))
                     .join(LOOPBACK, members.get(0).self().address()));
         }
         return members;

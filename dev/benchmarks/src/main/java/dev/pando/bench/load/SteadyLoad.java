@@ -39,7 +39,8 @@ public final class SteadyLoad {
     public Latency stop() throws InterruptedException {
         isStopped = true;
         thread.join();
-        long[] sorted = latencies.stream().mapToLong(CompletableFuture::join).sorted().toArray();
+        long[] sorted =
+                latencies.stream().mapToLong(CompletableFuture::join).sorted().toArray();
         return new Latency(sorted[sorted.length / 2] / 1e6, sorted[sorted.length * 99 / 100] / 1e6);
     }
 }

@@ -49,7 +49,8 @@ public final class LargeMap {
         for (int round = 1; round <= ROUNDS; round++) {
             for (String launcher : List.of(arguments).subList(1, arguments.length)) {
                 System.out.println("Round " + round + " of " + launcher);
-                measureRound(Path.of(arguments[0]), launcher, results.computeIfAbsent(launcher, unused -> new Medians()));
+                measureRound(
+                        Path.of(arguments[0]), launcher, results.computeIfAbsent(launcher, unused -> new Medians()));
             }
         }
         results.forEach((launcher, medians) -> medians.printAll(launcher));
@@ -102,7 +103,9 @@ public final class LargeMap {
         results.add("backup, s", secondsSince(startNanos));
         results.add("p99 of puts beside a backup, ms", puts.stop().p99Ms());
         puts = startSteadyPuts();
-        results.add("listings/s of 1,000 keys", ClosedLoop.forSeconds(8, 5, i -> map.listAsync("key/" + (1 + i % 7), 1_000)));
+        results.add(
+                "listings/s of 1,000 keys",
+                ClosedLoop.forSeconds(8, 5, i -> map.listAsync("key/" + (1 + i % 7), 1_000)));
         results.add("p99 of puts beside listings, ms", puts.stop().p99Ms());
     }
 
@@ -116,7 +119,8 @@ public final class LargeMap {
         long size = map.size();
         results.add("restart of all members, s", secondsSince(startNanos));
         if (size != sizeBefore) {
-            throw new IllegalStateException("The map had " + sizeBefore + " keys, but has " + size + " after the restart.");
+            throw new IllegalStateException(
+                    "The map had " + sizeBefore + " keys, but has " + size + " after the restart.");
         }
     }
 

@@ -43,8 +43,8 @@ final class MemberProcesses implements AutoCloseable {
         String peers = String.join(",", addresses);
         for (int i = 0; i < MEMBERS; i++) {
             String data = directory.resolve("member-" + i).toString();
-            ProcessBuilder member =
-                    command(launcher, "run", "--listen", addresses.get(i), "--peers", peers, "--data", data, "--map", MAP);
+            ProcessBuilder member = command(
+                    launcher, "run", "--listen", addresses.get(i), "--peers", peers, "--data", data, "--map", MAP);
             member.environment().merge("PANDO_JVM", "-Xmx4g", (own, heap) -> heap + " " + own);
             processes.add(member.start());
         }
@@ -56,7 +56,9 @@ final class MemberProcesses implements AutoCloseable {
 
     void backUp() throws IOException, InterruptedException {
         String file = directory.resolve("backup").toString();
-        int exitCode = command(launcher, "backup", file, "--via", addresses.get(0)).start().waitFor();
+        int exitCode = command(launcher, "backup", file, "--via", addresses.get(0))
+                .start()
+                .waitFor();
         if (exitCode != 0) {
             throw new IOException("The backup failed with exit code " + exitCode + ". See " + log() + ".");
         }

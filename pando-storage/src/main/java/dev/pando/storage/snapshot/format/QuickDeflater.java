@@ -103,7 +103,9 @@ final class QuickDeflater {
             int hash = (next * 0x9E3779B1) >>> (Integer.SIZE - HASH_BITS);
             int candidate = lastSeen[hash];
             lastSeen[hash] = position;
-            if ((int) INTS.get(input, candidate) == next && candidate < position && position - candidate <= MAX_DISTANCE) {
+            if ((int) INTS.get(input, candidate) == next
+                    && candidate < position
+                    && position - candidate <= MAX_DISTANCE) {
                 matchDistance = position - candidate;
                 return position;
             }
