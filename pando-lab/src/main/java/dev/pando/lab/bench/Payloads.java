@@ -6,7 +6,7 @@ import java.util.Random;
 /** Generates fixed-size payloads that rarely repeat. */
 final class Payloads {
     private static final int POOL_BYTES = 4 << 20;
-    private static final String DIGITS = "0123456789abcdef";
+    private static final int RUN_BYTES = 32;
 
     private final byte[] pool;
     private final int bytes;
@@ -23,11 +23,11 @@ final class Payloads {
         return new Payloads(pool, bytes);
     }
 
-    /** Payloads of hexadecimal digits, which compress to a little more than half. */
-    static Payloads digits(int bytes) {
+    /** Payloads in which random runs alternate with zeros. They compress to a little more than half. */
+    static Payloads compressible(int bytes) {
         byte[] pool = random(bytes).pool;
         for (int i = 0; i < pool.length; i++) {
-            pool[i] = (byte) DIGITS.charAt(pool[i] & 0xf);
+            pool[i] = i / RUN_BYTES % 2 == 0 ? pool[i] : 0;
         }
         return new Payloads(pool, bytes);
     }

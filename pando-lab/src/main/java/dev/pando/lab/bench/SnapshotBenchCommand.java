@@ -90,8 +90,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--compressible",
-            description = "Use hexadecimal digits as values, which compress to just over half. Default: incompressible"
-                    + " values.")
+            description = "Use values that compress to just over half. Default: incompressible values.")
     private boolean compressible;
 
     public SnapshotBenchCommand(CliContext environment) {
@@ -125,7 +124,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         private final LocalMembers cluster;
         private final List<SnapshotTrigger> triggers;
         private final ProgressLog progressLog;
-        private final Payloads payloads = compressible ? Payloads.digits(payload) : Payloads.random(payload);
+        private final Payloads payloads = compressible ? Payloads.compressible(payload) : Payloads.random(payload);
 
         Run(LocalMembers cluster, List<SnapshotTrigger> triggers, ProgressLog progressLog) {
             this.cluster = cluster;
