@@ -59,12 +59,12 @@ final class Twins<C, R> {
                 assertThat(bytes(restored)).isEqualTo(state);
             }
             if (random.nextInt(10) == 0) {
-                view.ifPresent(Twins::bytes);
+                assertThat(view.map(Twins::bytes).orElse(viewed)).isEqualTo(viewed); // a view is written only once
                 view = steady.view();
                 viewed = state;
             }
-            assertThat(view.map(Twins::bytes).orElse(viewed)).isEqualTo(viewed);
         }
+        assertThat(view.map(Twins::bytes).orElse(viewed)).isEqualTo(viewed);
     }
 
     private byte[] apply(StateMachine<C, R> machine, byte[] command) {
