@@ -4,7 +4,6 @@ import dev.pando.Codec;
 import dev.pando.recipes.wire.ArrayOutput;
 import dev.pando.recipes.wire.BufferInput;
 import java.io.DataInput;
-import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -46,7 +45,7 @@ abstract class CompactCodec<T> implements Codec<T> {
     public T decode(ByteBuffer bytes) {
         int length = bytes.remaining();
         try {
-            T value = read(new DataInputStream(new BufferInput(bytes)));
+            T value = read(new BufferInput(bytes));
             if (bytes.hasRemaining()) {
                 throw new IOException("Found " + bytes.remaining() + " unexpected trailing bytes.");
             }

@@ -97,11 +97,10 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         return replaced == null ? null : removed(replaced);
     }
 
-    void remove(String name) {
+    /** Removes a name, and returns its value. */
+    @Nullable V remove(String name) {
         Row row = rows.remove(encode(name, null));
-        if (row != null) {
-            removed(row);
-        }
+        return row == null ? null : removed(row);
     }
 
     /** Accounts for a row that has left the tree, and returns its value. */
@@ -135,7 +134,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     private V decode(Row row) {
         Object attachment = row.attachment();
         try {
-            return attachment != null ? (V) attachment : format.read(new DataInputStream(new BufferInput(row.value())));
+            return attachment != null ? (V) attachment : format.read(new BufferInput(row.value()));
         } catch (IOException e) {
             throw new IllegalStateException("Cannot decode the stored value of the key '" + row.key() + "': " + e, e);
         }
@@ -157,11 +156,10 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
      */
     void expire(long nowMs, BiConsumer<String, V> expired) {
         for (String name = deadlines.firstDue(nowMs); name != null; name = deadlines.firstDue(nowMs)) {
-            V value = find(name);
+            V value = remove(name);
             if (value == null) {
                 throw new IllegalStateException("The key '" + name + "' is due to expire but is not in the table.");
             }
-            remove(name);
             expired.accept(name, value);
         }
     }
