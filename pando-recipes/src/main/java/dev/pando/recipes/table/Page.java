@@ -80,8 +80,18 @@ final class Page {
         if (undo != null) {
             Row[] removed = new Row[to - from];
             Arrays.setAll(removed, i -> row(from + i).copy());
-            undo = new Undo(from, addedRows, List.of(removed), undo.totalRows + Math.max(1, removed.length), undo);
+            undo = new Undo(from, addedRows, List.of(removed), undo.totalRows + undoRowsFor(removed), undo);
         }
+    }
+
+    /** An attachment may be much larger than a copy of the page, so it fills the record. */
+    private static int undoRowsFor(Row[] removed) {
+        for (Row row : removed) {
+            if (row.attachment() != null) {
+                return MAX_UNDO_ROWS;
+            }
+        }
+        return Math.max(1, removed.length);
     }
 
     /** Replaces the rows of another page with those that this page had when a view was taken. Called once by each view. */

@@ -134,6 +134,18 @@ final class PackedTreeTest {
         }
     }
 
+    /** An attachment may take megabytes, and the view of a failed snapshot never releases the page's record. */
+    @Test
+    void pageKeepsOnlyOneReplacedAttachmentForAView() {
+        Page page = new Page(0);
+        page.insert(0, row("key", "7"));
+        assertThat(page.prepareChange(1)).isTrue();
+
+        page.replace(0, row("key", "17"));
+
+        assertThat(page.prepareChange(1)).isFalse();
+    }
+
     @Test
     void secondWriteOfAViewFails() {
         TreeView view = tree.view();
