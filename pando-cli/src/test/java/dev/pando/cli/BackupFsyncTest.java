@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -18,7 +19,22 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupFsyncTest {
     @Test
     void syncsTheFileBeforeRenamingItAndThenItsDirectory(@TempDir Path dir) throws IOException {
-        Cli cli = new Cli(new FakeCluster());
+        assertThat(pathsSyncedByBackup(new FakeCluster(), dir))
+                .containsSubsequence(dir.resolve("backup.part").toString(), dir.toString());
+    }
+
+    @Test
+    void syncsALargeFileAfterEachMebibyteAndAtItsEnd(@TempDir Path dir) throws IOException {
+        FakeCluster cluster = new FakeCluster();
+        cluster.backupPaddingKib = 4 * 1024 + 512;
+
+        assertThat(pathsSyncedByBackup(cluster, dir))
+                .filteredOn(dir.resolve("backup.part").toString()::equals)
+                .hasSize(5);
+    }
+
+    private static List<String> pathsSyncedByBackup(FakeCluster cluster, Path dir) throws IOException {
+        Cli cli = new Cli(cluster);
         String backup = dir.resolve("backup").toString();
         Path dump = dir.resolve("recording.jfr");
 
@@ -30,9 +46,9 @@ final class BackupFsyncTest {
             recording.dump(dump);
         }
 
-        assertThat(RecordingFile.readAllEvents(dump).stream()
-                        .sorted(Comparator.comparing(RecordedEvent::getEndTime))
-                        .map(fsync -> fsync.getString("path")))
-                .containsSubsequence(backup + ".part", dir.toString());
+        return RecordingFile.readAllEvents(dump).stream()
+                .sorted(Comparator.comparing(RecordedEvent::getEndTime))
+                .map(fsync -> fsync.getString("path"))
+                .toList();
     }
 }

@@ -68,6 +68,9 @@ final class FakeClient implements PandoClient {
     @Override
     public Backup backup(OutputStream out) throws IOException {
         out.write("a backup".getBytes(StandardCharsets.US_ASCII));
+        for (int i = 0; i < cluster.backupPaddingKib; i++) {
+            out.write(new byte[1024]);
+        }
         if (cluster.lostBackups-- > 0) {
             throw new NotDoneException("The member was lost.");
         }

@@ -56,6 +56,9 @@ public final class FakeCluster implements PandoFacade {
     /** If set, a backup throws this exception after writing its bytes. */
     @Nullable IOException backupFailure;
 
+    /** How many zero bytes follow the text of a backup, in KiB. */
+    int backupPaddingKib;
+
     /** How many more backups lose their member. */
     int lostBackups;
 
