@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpiringTable<V extends ExpiringTable.Expiring> {
     /** A value that weighs more, without its name, stays an object, because packing it would save little memory. */
-    private static final int MAX_PACKED_WEIGHT = 480;
+    private static final int MAX_PACKED_WEIGHT = 416;
 
     /** The snapshot format version. */
     private static final int FORMAT = 1;

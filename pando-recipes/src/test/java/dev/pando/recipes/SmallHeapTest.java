@@ -65,7 +65,7 @@ final class SmallHeapTest {
 
     @Test
     void aMemberNamesASufficientHeapBeforeItsLogOrSnapshotExhaustsIt() throws Exception {
-        int keys = 250_000; // about 44 MB of state, which the child's heap cannot hold
+        int keys = 100_000; // about 47 MB of state, which the child's heap cannot hold
         int keysPerBatch = 10_000;
         String address;
         long stateBytes;
@@ -74,7 +74,7 @@ final class SmallHeapTest {
             ReplicatedMap map = ReplicatedMap.of(member, "m");
             for (int from = 0; from < keys; from += keysPerBatch) {
                 IntStream.range(from, from + keysPerBatch)
-                        .mapToObj(i -> map.putAsync("k" + i, new byte[1]))
+                        .mapToObj(i -> map.putAsync("k" + i, new byte[300]))
                         .toList()
                         .forEach(CompletableFuture::join);
             }
