@@ -76,7 +76,7 @@ public final class LargeMap {
         overwrite(FEW_KEYS, SECONDS); // warms up
         double fewRate = overwrite(FEW_KEYS, SECONDS / 2.0);
         results.add("overwrites/s among 10,000 keys", fewRate);
-        results.add("inserts/s", ClosedLoop.forCalls(IN_FLIGHT, KEYS, this::put));
+        results.add("inserts/s", ClosedLoop.forCalls(4 * IN_FLIGHT, KEYS, this::put));
         SteadyLoad puts = startSteadyPuts();
         double rate = overwrite(KEYS, SECONDS);
         results.add("overwrites/s among all keys", rate);

@@ -1,6 +1,7 @@
 package dev.pando.compare;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,6 +15,9 @@ final class MachineCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "1", description = "Duration of each of about 20 trials. Default: 1.")
     private double seconds;
 
+    @Option(names = "--in-flight", split = ",", description = "Any of 1, 16, 256 and 4096 appends in flight. Default: all.")
+    private List<Integer> inFlight = Setting.RATES.stream().map(Setting::inFlight).toList();
+
     @Option(names = "--out", description = "A file to append the results to, in addition to standard output.")
     private @Nullable Path out;
 
@@ -21,8 +25,8 @@ final class MachineCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try (Machine machine = new Machine(Scratch.create().dir(), seconds)) {
             machine.limit(Setting.of(16)); // warms up the JIT compiler
-            for (Setting setting : Setting.RATES) {
-                Json.emit(Json.result("limit").setAll(machine.limit(setting)), out);
+            for (int each : inFlight) {
+                Json.emit(Json.result("limit").setAll(machine.limit(Setting.of(each))), out);
             }
             Json.emit(Json.result("machine").setAll(machine.basics()), out);
         }

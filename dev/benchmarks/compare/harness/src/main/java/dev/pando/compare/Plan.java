@@ -32,13 +32,16 @@ final class Plan {
     @Option(names = "--parts", split = ",", description = "Any of ${COMPLETION-CANDIDATES}. Default: all.")
     private Set<Part> parts = EnumSet.allOf(Part.class);
 
+    @Option(names = "--in-flight", split = ",", description = "Any of 1, 16, 256 and 4096 appends in flight. Default: all.")
+    private List<Integer> inFlight = Setting.RATES.stream().map(Setting::inFlight).toList();
+
     @Option(names = "--repetitions", defaultValue = "3", description = "Runs of each measurement. Default: 3.")
     private int repetitions;
 
     @Option(names = "--warmup", defaultValue = WarmUp.DEFAULT_SECONDS, description = WarmUp.DESCRIPTION)
     private double warmUp;
 
-    @Option(names = "--seconds", defaultValue = "2", description = "Duration of each measurement. Default: 2.")
+    @Option(names = "--seconds", defaultValue = "5", description = "Duration of each measurement. Default: 5.")
     private double seconds;
 
     @Option(
@@ -54,7 +57,7 @@ final class Plan {
         // The disk's speed drifts, so the limits are measured directly before Pando, which is the first library.
         if (parts.contains(Part.MACHINE)) {
             for (int repetition = 1; repetition <= repetitions; repetition++) {
-                steps.add(step(Step.NO_PEER, repetition, "machine --seconds " + text(seconds / 2)));
+                steps.add(step(Step.NO_PEER, repetition, "machine" + inFlightOption() + " --seconds " + text(seconds / 2)));
             }
         }
         if (parts.contains(Part.RATES)) {
@@ -72,17 +75,18 @@ final class Plan {
         return steps;
     }
 
+    private String inFlightOption() {
+        return " --in-flight " + inFlight.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
     private double warmUp(String peer) {
         return peer.equals(Peers.RATIS) ? warmUp * RATIS_WARM_UP : warmUp;
     }
 
     /** Repeats within one JVM, because the warm-up takes much longer than a measurement. */
     private Step rates(String peer) {
-        String inFlight = Setting.RATES.stream()
-                .map(setting -> String.valueOf(setting.inFlight()))
-                .collect(Collectors.joining(","));
         return step(
-                peer, 1, "run --in-flight " + inFlight + " --rounds " + repetitions + durations(warmUp(peer), seconds));
+                peer, 1, "run" + inFlightOption() + " --rounds " + repetitions + durations(warmUp(peer), seconds));
     }
 
     private void addFailovers(List<Step> steps, String peer) {
