@@ -28,7 +28,7 @@ abstract class CompactCodec<T> implements Codec<T> {
     public byte[] encode(T value) {
         ArrayOutput bytes = new ArrayOutput();
         try {
-            write(value, new DataOutputStream(bytes));
+            write(value, bytes);
         } catch (IOException e) {
             throw new IllegalArgumentException("Cannot encode a recipe's command or result: " + e, e);
         }

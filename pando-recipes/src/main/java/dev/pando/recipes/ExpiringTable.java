@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The sorted table in which the map and lock state machines keep their named values, which can expire. It keeps
- * each name and value in a {@link PackedTree}, in the encoding of a snapshot. Only one thread may change the table.
+ * each name and value in a {@link PackedTree}, in the encoding of a snapshot. Not thread-safe; views are.
  *
  * @param <V> an immutable value type
  */
@@ -115,8 +115,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
 
     /** @param value null for a row that serves only as a key */
     private Row encode(String name, @Nullable V value) {
-        ArrayOutput encoded = new ArrayOutput();
-        DataOutput out = new DataOutputStream(encoded);
+        ArrayOutput out = new ArrayOutput();
         V attachment = value;
         try {
             Wire.writeText(out, name);
@@ -127,7 +126,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         } catch (IOException e) {
             throw new IllegalArgumentException("Cannot encode the key '" + name + "' or its value: " + e, e);
         }
-        return new Row(encoded.array(), 0, encoded.size(), attachment);
+        return new Row(out.array(), 0, out.size(), attachment);
     }
 
     @SuppressWarnings("unchecked") // only values of type V are attached

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * child's range, and the attachment is the child. A page that overflows first moves rows to a neighbour, and splits only
  * if both neighbours are nearly full. That keeps the pages fuller than splits alone would.
  *
- * <p>Several threads may read the tree at once, but not while one changes it. A {@link TreeView} has no such limit.
+ * <p>Not thread-safe, but any thread may use a {@link TreeView}.
  */
 public final class PackedTree {
     /** A page with fewer rows is not split, so the tree stays shallow however long its keys are. */
@@ -229,7 +229,8 @@ public final class PackedTree {
 
     private static void updateLowerBound(Page branch, int slot) {
         Page child = child(branch, slot);
-        branch.replace(slot, child.row(0).keyWith(child));
+        branch.delete(slot, slot + 1);
+        branch.insert(slot, child.row(0).keyWith(child));
     }
 
     private void mergeWithNextIfSmall(Page branch, int slot) {

@@ -20,7 +20,8 @@ final class Page {
     /** The usual size of the array. It also holds the row that makes the page overflow. */
     private static final int CAPACITY_BYTES = FULL_BYTES + 160;
 
-    private static final int SPARE_SLOTS = 8;
+    private static final int SPARE_SLOTS = 16;
+    private static final int NO_HEADS = -1;
 
     /** A longer record would take about as much memory as a copy of the page. */
     private static final int MAX_UNDO_ROWS = 32;
@@ -32,6 +33,15 @@ final class Page {
 
     /** As long as {@link #starts}; null until a row has an attachment. */
     private @Nullable Object @Nullable [] attachments;
+
+    /**
+     * As long as {@link #starts}: each key's {@linkplain Row#headAfter head}, with which a search skips most rows without
+     * reading them. The first row has none, because its key in a branch may be far below the others.
+     */
+    private int[] heads = new int[1];
+
+    /** The length of a prefix that all keys after the first share; {@link #NO_HEADS} until a search needs the heads. */
+    private int prefixBytes = NO_HEADS;
 
     private int size;
 
@@ -139,11 +149,19 @@ final class Page {
 
     /** Returns a key's slot. If the key is absent, returns the complement ({@code ~}) of the slot that it would get. */
     int search(Row key) {
+        if (prefixBytes == NO_HEADS && size > 1) {
+            computeHeads();
+        }
+        boolean hasHead = hasPrefix(key);
+        int head = hasHead ? key.headAfter(prefixBytes) : 0;
         int low = 0;
         int high = size - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = key.compareToRowAt(bytes, starts[middle]);
+            int order = hasHead && middle > 0 ? Integer.compare(head, heads[middle]) : 0;
+            if (order == 0) {
+                order = key.compareToRowAt(bytes, starts[middle]);
+            }
             if (order == 0) {
                 return middle;
             } else if (order > 0) {
@@ -153,6 +171,17 @@ final class Page {
             }
         }
         return ~low;
+    }
+
+    private void computeHeads() {
+        prefixBytes = row(size - 1).prefixWithRowAt(bytes, starts[1]);
+        for (int slot = 1; slot < size; slot++) {
+            heads[slot] = row(slot).headAfter(prefixBytes);
+        }
+    }
+
+    private boolean hasPrefix(Row key) {
+        return prefixBytes != NO_HEADS && size > 1 && key.prefixWithRowAt(bytes, starts[1]) >= prefixBytes;
     }
 
     /** Returns whether the page has rows, all of which are below a key. */
@@ -169,6 +198,7 @@ final class Page {
         }
     }
 
+    /** Replaces a row with one that has the same key. */
     synchronized void replace(int slot, Row row) {
         recordChange(slot, slot + 1, 1);
         set(slot, row);
@@ -176,8 +206,14 @@ final class Page {
 
     synchronized void insert(int slot, Row row) {
         recordChange(slot, slot, 1);
+        boolean hasHead = slot > 0 && hasPrefix(row);
         moveSlots(slot, 1);
         set(slot, row);
+        if (hasHead) {
+            heads[slot] = row.headAfter(prefixBytes);
+        } else {
+            prefixBytes = NO_HEADS;
+        }
     }
 
     private void set(int slot, Row row) {
@@ -191,6 +227,7 @@ final class Page {
         int count = to - from;
         recordChange(slot, slot, count);
         int length = source.starts[to] - source.starts[from];
+        prefixBytes = NO_HEADS;
         moveSlots(slot, count);
         moveBytes(slot + count, length);
         System.arraycopy(source.bytes, source.starts[from], bytes, starts[slot], length);
@@ -212,9 +249,13 @@ final class Page {
         int newSize = size + distance;
         if (newSize >= starts.length) {
             starts = Arrays.copyOf(starts, newSize + newSize / 4 + SPARE_SLOTS);
+            heads = Arrays.copyOf(heads, starts.length);
             attachments = attachments == null ? null : Arrays.copyOf(attachments, starts.length);
         }
         System.arraycopy(starts, first, starts, first + distance, size - first + 1);
+        if (prefixBytes != NO_HEADS) {
+            System.arraycopy(heads, first, heads, first + distance, size - first);
+        }
         if (attachments != null) {
             System.arraycopy(attachments, first, attachments, first + distance, size - first);
             Arrays.fill(attachments, Math.min(newSize, size), size, null);

@@ -87,20 +87,40 @@ public final class Row {
         int otherLength = lengthBetween(other, otherStart, otherKeyStart);
         int length = keyEnd - keyStart;
         int shorter = Math.min(length, otherLength);
+        int same = equalBytes(other, otherKeyStart, shorter);
+        return same == shorter ? length - otherLength : rank(bytes[keyStart + same]) - rank(other[otherKeyStart + same]);
+    }
+
+    /** Returns the length of the prefix that this row's key has in common with that of a packed row. */
+    int prefixWithRowAt(byte[] other, int otherStart) {
+        int otherKeyStart = afterLength(other, otherStart);
+        int otherLength = lengthBetween(other, otherStart, otherKeyStart);
+        return equalBytes(other, otherKeyStart, Math.min(keyEnd - keyStart, otherLength));
+    }
+
+    /** For short keys, this is faster than {@link Arrays#mismatch(byte[], byte[])}. */
+    private int equalBytes(byte[] other, int otherKeyStart, int maxBytes) {
         int same = 0;
-        while (same + Long.BYTES <= shorter) { // for short keys, this is faster than Arrays.mismatch
+        for (; same + Long.BYTES <= maxBytes; same += Long.BYTES) {
             long difference = (long) LONGS.get(bytes, keyStart + same) ^ (long) LONGS.get(other, otherKeyStart + same);
-            same += Long.numberOfTrailingZeros(difference) / Byte.SIZE;
             if (difference != 0) {
-                break;
+                return same + Long.numberOfTrailingZeros(difference) / Byte.SIZE;
             }
         }
-        while (same < shorter && bytes[keyStart + same] == other[otherKeyStart + same]) {
+        while (same < maxBytes && bytes[keyStart + same] == other[otherKeyStart + same]) {
             same++;
         }
-        return same == shorter
-                ? length - otherLength
-                : rank(bytes[keyStart + same]) - rank(other[otherKeyStart + same]);
+        return same;
+    }
+
+    /** Returns the key's four bytes after a prefix. Of two keys with that prefix, the one with the lower head is lower. */
+    int headAfter(int prefixBytes) {
+        int head = 0;
+        for (int i = 0; i < Integer.BYTES; i++) {
+            int position = keyStart + prefixBytes + i;
+            head = (head << Byte.SIZE) | (position < keyEnd ? rank(bytes[position]) : 0);
+        }
+        return head ^ Integer.MIN_VALUE; // for a signed comparison
     }
 
     /**
