@@ -5,6 +5,7 @@ import dev.pando.RaftOptions;
 import dev.pando.cli.support.Failures;
 import dev.pando.http.HttpOptions;
 import dev.pando.http.ServedMap;
+import dev.pando.recipes.ReplicatedMap;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,6 +156,9 @@ public final class MemberOptions {
     }
 
     private RaftOptions serveMap(RaftOptions options, String name) {
+        if (http.listen() == null) {
+            return ReplicatedMap.register(options, name); // nothing needs to be notified of each change
+        }
         ServedMap registered = new ServedMap(name);
         served.add(registered);
         return registered.register(options);
