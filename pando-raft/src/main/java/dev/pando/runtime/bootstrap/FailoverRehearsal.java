@@ -62,10 +62,21 @@ public final class FailoverRehearsal {
      */
     public static void schedule(
             RaftOptions options, @Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled) {
+        schedule(options, threads, loop, isCancelled, () -> false);
+    }
+
+    /** @param isLoading postpones the rehearsal, which would compete with the member's restore and replay for the CPUs */
+    static void schedule(RaftOptions options, @Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled, BooleanSupplier isLoading) {
         if (!options.rehearsesFailover() || threads == null) {
             return;
         }
-        loop.schedule(DELAY_NANOS, () -> startOnce(threads, isCancelled));
+        loop.schedule(DELAY_NANOS, () -> {
+            if (isLoading.getAsBoolean()) {
+                schedule(options, threads, loop, isCancelled, isLoading);
+            } else {
+                startOnce(threads, isCancelled);
+            }
+        });
     }
 
     private static void startOnce(ThreadFactory threads, BooleanSupplier isCancelled) {

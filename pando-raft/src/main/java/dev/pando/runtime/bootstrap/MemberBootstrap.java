@@ -53,6 +53,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -297,9 +298,10 @@ public final class MemberBootstrap {
             CompletableFuture<Void> ready = bootstrapsWithFiles(identity, store)
                     ? new InitialCheckpoint(node, resources, acceptor, member).bootstrap()
                     : launch(node, resources, acceptor, member, identity, intent);
-            ready.thenRun(() ->
-                    FailoverRehearsal.schedule(options, environment.rehearsalThreads(), loops.reader, closed::isDone));
             StateMachineRunner machines = node.components().machines;
+            BooleanSupplier isLoading = () -> machines != null && (machines.isRestoring() || machines.isReplaying());
+            ready.thenRun(() ->
+                    FailoverRehearsal.schedule(options, environment.rehearsalThreads(), loops.reader, closed::isDone, isLoading));
             CompletableFuture<Void> created = machines == null ? ready : machines.created();
             return new Started(member, ready, created, watchdog::checkOnce);
         } catch (CorruptLogException e) {

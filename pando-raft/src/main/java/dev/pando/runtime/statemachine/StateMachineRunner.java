@@ -185,7 +185,7 @@ public final class StateMachineRunner
     }
 
     /** Returns whether the state machines are still in the log from before this member's start or admission. */
-    boolean isReplaying() {
+    public boolean isReplaying() {
         return appliedIndex() < replayIndex || !machines.configuration().contains(node.self());
     }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +72,24 @@ final class FailoverRehearsalTest {
                 });
         FailoverRehearsal.schedule(options, Thread::new, loop, () -> false);
         return calls.contains("schedule");
+    }
+
+    @Test
+    void rehearsalIsPostponedWhileTheMemberLoadsItsState() {
+        List<Runnable> timers = new ArrayList<>();
+        EventLoop loop = (EventLoop) Proxy.newProxyInstance(
+                EventLoop.class.getClassLoader(), new Class<?>[] {EventLoop.class}, (proxy, method, arguments) -> {
+                    timers.add((Runnable) arguments[1]);
+                    return null;
+                });
+        BooleanSupplier isLoading = () -> timers.size() < 3;
+        FailoverRehearsal.schedule(Raft.options().rehearseFailover(), Thread::new, loop, () -> true, isLoading);
+
+        for (int i = 0; i < 3; i++) {
+            timers.get(i).run();
+        }
+
+        assertThat(timers).hasSize(3);
     }
 
     @Test
