@@ -9,28 +9,32 @@ theme:
   highlightjs: false # It would be loaded from a CDN.
 nav:
   - Home: README.md
-  - Guide:
+  - Start here:
       - guide/getting-started.md
       - guide/tutorial.md
+      - guide/tutorial-testing.md
+      - guide/tutorial-running.md
+  - Further basics:
       - guide/services.md
       - guide/concepts.md
+      - guide/errors.md
       - guide/log.md
-      - guide/sqlite.md
-      - guide/state-machines.md
-      - guide/application-code.md
-      - guide/upgrading-applications.md
-      - guide/on-disk.md
-      - guide/rocksdb.md
-      - guide/import.md
       - guide/recipes.md
+      - guide/sqlite.md
+      - guide/spring-boot.md
       - guide/coming-from.md
+  - Advanced:
       - guide/cluster.md
       - guide/witness.md
       - guide/groups.md
-      - guide/errors.md
       - guide/testing.md
+      - guide/upgrading-applications.md
+      - guide/state-machines.md
+      - guide/application-code.md
+      - guide/on-disk.md
+      - guide/rocksdb.md
+      - guide/import.md
       - guide/libraries.md
-      - guide/spring-boot.md
       - guide/extending.md
   - Operations:
       - operations/running.md
@@ -58,7 +62,6 @@ nav:
       - reference/halts.md
       - reference/divergence.md
       - reference/stores.md
-      - reference/import.md
       - reference/recipes.md
       - reference/storage-format.md
       - reference/wire-format.md

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
  * Statements become a method of a {@link Scene}, which supplies undeclared variables such as {@code member}, {@code
  * dir} and {@code client}.
  *
- * @param packageName one package per page, so that a page's snippets see each other's types
+ * @param packageName one package per page, so that a page's snippets see each other's types. The tutorial's pages share
+ *     one package
  */
 record JavaSnippet(Snippet snippet, String packageName, String className, boolean isType) {
     private static final String IMPORTS = "import static java.nio.charset.StandardCharsets.UTF_8; import dev.pando.*;"
@@ -47,7 +48,8 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
             Pattern.compile("\\b(Replicated\\w+|LeaderElection)\\.(?:of|register)\\(\\w+, (\"[^\"]+\")");
 
     static JavaSnippet of(Snippet snippet) {
-        String packageName = "page." + snippet.page().replaceAll("\\W", "_").toLowerCase(java.util.Locale.ROOT);
+        String page = snippet.page().replaceFirst("/tutorial-\\w+", "/tutorial");
+        String packageName = "page." + page.replaceAll("\\W", "_").toLowerCase(java.util.Locale.ROOT);
         Matcher type = TYPE.matcher(snippet.text());
         boolean isType = type.find();
         return new JavaSnippet(snippet, packageName, isType ? type.group(1) : "Line" + snippet.line(), isType);

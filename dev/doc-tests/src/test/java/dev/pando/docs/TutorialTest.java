@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.cli.Main;
+import dev.pando.cli.support.CliContext;
 import dev.pando.testkit.Violation;
 import dev.pando.testsupport.ChildJvm;
 import java.io.File;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
@@ -21,11 +24,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the tutorial as a reader does: copies its code, makes its edit, and runs its tests and servers. */
+/** Follows the tutorial as a reader does: copies its code, makes its edits, and runs its tests and servers. */
 @Tag("slow")
 @Tag("real-clock")
 final class TutorialTest {
     private static final String CARDS = block("java", "class Cards");
+    private static final String SERVER = block("java", "class Server");
 
     @TempDir
     Path project;
@@ -49,7 +53,25 @@ final class TutorialTest {
 
     @Test
     void threeServersPrintTheBalanceAndTwoCanRestart() throws Exception {
-        compile(CARDS, "Server");
+        compile(CARDS, "Server", SERVER);
+
+        runThreeServersAndThenTwo();
+    }
+
+    @Test
+    void serversRunWithTheCertificatesFromTheCli() throws Exception {
+        CliContext context = CliContext.ofThisProcess().withVariables(Map.of());
+        String directory = project.resolve("pando-tls").toString();
+        int exitCode = Main.commandLine(context).execute("certs", "localhost", "--out", directory);
+        assertThat(exitCode).isZero();
+        String withTls = SERVER.replace(".run()", block("text", ".tls(") + ".run()");
+        assertThat(withTls).isNotEqualTo(SERVER);
+        compile(CARDS, "Server", withTls);
+
+        runThreeServersAndThenTwo();
+    }
+
+    private void runThreeServersAndThenTwo() throws Exception {
         int first = Scene.freePort();
         int second = Scene.freePort(first);
         int third = Scene.freePort(first, second);
@@ -60,13 +82,14 @@ final class TutorialTest {
     }
 
     private void runServers(String peers, int... ports) throws Exception {
+        String expected = block("text", "ann has").strip();
         List<Process> servers = new ArrayList<>();
         try {
             for (int port : ports) {
                 servers.add(startServer(peers, port));
             }
             for (Process server : servers) {
-                assertThat(firstLine(server)).isEqualTo(block("text", "").strip());
+                assertThat(firstLine(server)).isEqualTo(expected);
             }
         } finally {
             servers.forEach(Process::destroyForcibly);
@@ -86,7 +109,8 @@ final class TutorialTest {
                         "Server",
                         peers,
                         "localhost:" + port,
-                        "data/" + port)
+                        "data/" + port,
+                        "pando-tls/member-localhost")
                 .directory(project.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -99,7 +123,7 @@ final class TutorialTest {
     }
 
     private void runTest(String cards, String className, String method) throws Exception {
-        compile(cards, className);
+        compile(cards, className, block("java", "class " + className));
         URL[] classPath = {project.toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(classPath, TutorialTest.class.getClassLoader())) {
             Class<?> test = loader.loadClass(className);
@@ -107,19 +131,19 @@ final class TutorialTest {
         }
     }
 
-    /** Compiles one of the page's classes with a version of the service. */
-    private void compile(String cards, String className) throws IOException {
+    /** Compiles one of the tutorial's classes with a version of the service. */
+    private void compile(String cards, String className, String source) throws IOException {
         Path service = Files.writeString(project.resolve("Cards.java"), cards);
-        Path caller = Files.writeString(project.resolve(className + ".java"), block("java", "class " + className));
+        Path caller = Files.writeString(project.resolve(className + ".java"), source);
         int exitCode = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", service.toString(), caller.toString());
         assertThat(exitCode).as("exit code of compiling %s", className).isZero();
     }
 
-    /** Returns the page's first block in the language that contains the text. */
+    /** Returns the tutorial's first block in the language that contains the text. */
     private static String block(String language, String containing) {
         return Documentation.PAGES.stream()
-                .filter(page -> page.name().equals("docs/guide/tutorial.md"))
+                .filter(page -> page.name().startsWith("docs/guide/tutorial"))
                 .flatMap(page -> page.snippets().stream())
                 .filter(snippet -> snippet.language().equals(language))
                 .map(Snippet::text)
