@@ -74,7 +74,6 @@ nav:
       - internals/repair.md
       - internals/witnesses.md
       - internals/hosts.md
-      - internals/channels.md
       - internals/journal.md
       - internals/fleet.md
       - internals/disasters.md

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 final class GuardTest {
     /**
      * The expected cost of 1,000 entries of 256 bytes, summed over three members. A KB is 1,000 bytes, and "heap"
-     * counts allocations. After an intended change in cost, copy the table that the test prints here and to
-     * docs/performance.md.
+     * counts allocations. After an intended change in cost, copy the table that the test prints here.
      */
     private static final String STATED = """
             in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
