@@ -215,7 +215,8 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
             in.position(start);
             return false;
         }
-        store(new Row(in.array(), start, in.position(), null), weight);
+        int offset = in.arrayOffset();
+        store(new Row(in.array(), offset + start, offset + in.position(), null), weight);
         return true;
     }
 }

@@ -22,7 +22,7 @@ final class ArchitectureTest {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("dev.pando.recipes", "dev.pando", "java..", "org.jspecify..", "org.slf4j")
+                .resideInAnyPackage("dev.pando.recipes..", "dev.pando", "java..", "org.jspecify..", "org.slf4j")
                 .check(RECIPES);
     }
 

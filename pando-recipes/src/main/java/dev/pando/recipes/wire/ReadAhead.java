@@ -52,7 +52,8 @@ public final class ReadAhead extends InputStream {
     private void fillIfEmpty(int neededBytes) throws IOException {
         if (!buffer.hasRemaining()) {
             int length = (int) Math.min(buffer.capacity(), Math.max(neededBytes, certainBytes));
-            int count = source.readNBytes(buffer.array(), 0, length);
+            int offset = buffer.arrayOffset();
+            int count = source.readNBytes(buffer.array(), offset, length);
             buffer.clear().limit(count);
         }
     }
