@@ -5,7 +5,6 @@ import dev.pando.recipes.wire.ArrayOutput;
 import dev.pando.recipes.wire.BufferInput;
 import java.io.DataInput;
 import java.io.DataOutput;
-import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

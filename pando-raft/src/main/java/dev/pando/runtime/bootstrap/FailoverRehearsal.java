@@ -66,7 +66,12 @@ public final class FailoverRehearsal {
     }
 
     /** @param isLoading postpones the rehearsal, which would compete with the member's restore and replay for the CPUs */
-    static void schedule(RaftOptions options, @Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled, BooleanSupplier isLoading) {
+    static void schedule(
+            RaftOptions options,
+            @Nullable ThreadFactory threads,
+            EventLoop loop,
+            BooleanSupplier isCancelled,
+            BooleanSupplier isLoading) {
         if (!options.rehearsesFailover() || threads == null) {
             return;
         }

@@ -300,8 +300,8 @@ public final class MemberBootstrap {
                     : launch(node, resources, acceptor, member, identity, intent);
             StateMachineRunner machines = node.components().machines;
             BooleanSupplier isLoading = () -> machines != null && (machines.isRestoring() || machines.isReplaying());
-            ready.thenRun(() ->
-                    FailoverRehearsal.schedule(options, environment.rehearsalThreads(), loops.reader, closed::isDone, isLoading));
+            ready.thenRun(() -> FailoverRehearsal.schedule(
+                    options, environment.rehearsalThreads(), loops.reader, closed::isDone, isLoading));
             CompletableFuture<Void> created = machines == null ? ready : machines.created();
             return new Started(member, ready, created, watchdog::checkOnce);
         } catch (CorruptLogException e) {

@@ -88,7 +88,9 @@ public final class Row {
         int length = keyEnd - keyStart;
         int shorter = Math.min(length, otherLength);
         int same = equalBytes(other, otherKeyStart, shorter);
-        return same == shorter ? length - otherLength : rank(bytes[keyStart + same]) - rank(other[otherKeyStart + same]);
+        return same == shorter
+                ? length - otherLength
+                : rank(bytes[keyStart + same]) - rank(other[otherKeyStart + same]);
     }
 
     /** Returns the length of the prefix that this row's key has in common with that of a packed row. */

@@ -15,8 +15,12 @@ final class MachineCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "1", description = "Duration of each of about 20 trials. Default: 1.")
     private double seconds;
 
-    @Option(names = "--in-flight", split = ",", description = "Any of 1, 16, 256 and 4096 appends in flight. Default: all.")
-    private List<Integer> inFlight = Setting.RATES.stream().map(Setting::inFlight).toList();
+    @Option(
+            names = "--in-flight",
+            split = ",",
+            description = "Any of 1, 16, 256 and 4096 appends in flight. Default: all.")
+    private List<Integer> inFlight =
+            Setting.RATES.stream().map(Setting::inFlight).toList();
 
     @Option(names = "--out", description = "A file to append the results to, in addition to standard output.")
     private @Nullable Path out;

@@ -32,8 +32,12 @@ final class Plan {
     @Option(names = "--parts", split = ",", description = "Any of ${COMPLETION-CANDIDATES}. Default: all.")
     private Set<Part> parts = EnumSet.allOf(Part.class);
 
-    @Option(names = "--in-flight", split = ",", description = "Any of 1, 16, 256 and 4096 appends in flight. Default: all.")
-    private List<Integer> inFlight = Setting.RATES.stream().map(Setting::inFlight).toList();
+    @Option(
+            names = "--in-flight",
+            split = ",",
+            description = "Any of 1, 16, 256 and 4096 appends in flight. Default: all.")
+    private List<Integer> inFlight =
+            Setting.RATES.stream().map(Setting::inFlight).toList();
 
     @Option(names = "--repetitions", defaultValue = "3", description = "Runs of each measurement. Default: 3.")
     private int repetitions;
@@ -57,7 +61,8 @@ final class Plan {
         // The disk's speed drifts, so the limits are measured directly before Pando, which is the first library.
         if (parts.contains(Part.MACHINE)) {
             for (int repetition = 1; repetition <= repetitions; repetition++) {
-                steps.add(step(Step.NO_PEER, repetition, "machine" + inFlightOption() + " --seconds " + text(seconds / 2)));
+                steps.add(step(
+                        Step.NO_PEER, repetition, "machine" + inFlightOption() + " --seconds " + text(seconds / 2)));
             }
         }
         if (parts.contains(Part.RATES)) {
@@ -85,8 +90,7 @@ final class Plan {
 
     /** Repeats within one JVM, because the warm-up takes much longer than a measurement. */
     private Step rates(String peer) {
-        return step(
-                peer, 1, "run" + inFlightOption() + " --rounds " + repetitions + durations(warmUp(peer), seconds));
+        return step(peer, 1, "run" + inFlightOption() + " --rounds " + repetitions + durations(warmUp(peer), seconds));
     }
 
     private void addFailovers(List<Step> steps, String peer) {
