@@ -245,6 +245,9 @@ final class ClusterRun extends Run implements Cluster.Host {
                 return false;
             }
             restartAndUpgrade();
+            if (!isMembershipChanging()) {
+                cluster.administration().removeLostMemberWithAlarm();
+            }
             return isSettled();
         };
         await(attempt, SETTLE_NANOS, what);

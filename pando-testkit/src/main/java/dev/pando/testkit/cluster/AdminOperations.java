@@ -1,5 +1,6 @@
 package dev.pando.testkit.cluster;
 
+import dev.pando.Alarm;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.core.entry.EntryKind;
@@ -179,6 +180,24 @@ public final class AdminOperations {
                 .map(MemberHistory::id)
                 .filter(id -> cluster.committedConfiguration().contains(id))
                 .toList();
+    }
+
+    /** A member that never returns cannot have its state replaced, so only its removal ends an alarm about it. */
+    public void removeLostMemberWithAlarm() {
+        for (MemberId lost : lost()) {
+            for (SimulatedMachine machine : cluster.staying()) {
+                LocalMember member = machine.member();
+                if (member != null && showsAlarmAbout(member, lost)) {
+                    CompletableFuture<Void> unused = remove(machine, lost);
+                    return;
+                }
+            }
+        }
+    }
+
+    private static boolean showsAlarmAbout(LocalMember member, MemberId subject) {
+        List<Alarm> alarms = member.briefStatus().alarms();
+        return alarms.stream().anyMatch(alarm -> alarm.members().contains(subject));
     }
 
     private static boolean isLost(@Nullable MembershipStatus membership) {
