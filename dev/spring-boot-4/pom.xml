@@ -115,7 +115,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+NeverActAsServerClassMachine</argLine>
           <!-- The kit uses no Spring classes. -->
           <excludes>
             <exclude>**/ShedLockKitTest.java</exclude>

@@ -5,6 +5,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,7 +21,10 @@ public record ProgramCommand(List<String> prefix) {
     private static final String JVM_FLAGS_PROPERTY = "pando.member.jvm";
 
     /** Disables the C2 compiler: a demo lasts only seconds, and C2 compilation makes it about 50% slower. */
-    private static final String JVM_FLAGS = "-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+    private static final String JVM_FLAGS = "-Xmx1g -XX:TieredStopAtLevel=1";
+
+    /** Matches JVM flags that choose a garbage collector, or name a file of flags that may do so. */
+    private static final Pattern COLLECTOR = Pattern.compile("\\+Use\\w+GC\\b|AggressiveHeap|VMOptionsFile|@");
 
     public ProgramCommand {
         prefix = List.copyOf(prefix);
@@ -27,8 +32,16 @@ public record ProgramCommand(List<String> prefix) {
 
     /** Uses this JVM and class path with the members' JVM flags. */
     public static ProgramCommand ofThisProcess() {
-        String flags = System.getProperty(JVM_FLAGS_PROPERTY, JVM_FLAGS);
+        String flags = System.getProperty(JVM_FLAGS_PROPERTY, defaultFlags(System.getenv()));
         return with(Stream.of(flags.split(" ")).filter(flag -> !flag.isEmpty()));
+    }
+
+    /** A member inherits these environment variables, and its JVM would reject a second garbage collector. */
+    static String defaultFlags(Map<String, String> variables) {
+        boolean hasCollector = Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+                .map(name -> variables.getOrDefault(name, ""))
+                .anyMatch(COLLECTOR.asPredicate());
+        return hasCollector ? JVM_FLAGS : JVM_FLAGS + " -XX:+UseSerialGC";
     }
 
     /** Uses this JVM and class path with the given flags. */

@@ -9,8 +9,8 @@ public final class ScriptedMember {
     private ScriptedMember() {}
 
     public static ProgramCommand that(String does) {
-        return new ProgramCommand(
-                ChildJvm.command(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), ScriptedMember.class, does));
+        return new ProgramCommand(ChildJvm.command(
+                List.of("-XX:+NeverActAsServerClassMachine", "-XX:TieredStopAtLevel=1"), ScriptedMember.class, does));
     }
 
     public static void main(String[] args) throws IOException {
