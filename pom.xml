@@ -101,6 +101,8 @@
     <pando.quick>true</pando.quick>
     <!-- Chooses that sample. CI derives it from the commit. -->
     <pando.sampleOffset>0</pando.sampleOffset>
+    <!-- The output of tests goes to target/surefire-reports/CLASS-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The JVMs that share a module's test classes. Each has to warm up, so small modules use one. -->
     <pando.testForks>2</pando.testForks>
     <!-- The same for modules whose tests often wait for timers, sockets or fsyncs. -->
@@ -382,6 +384,7 @@
             <systemPropertyVariables>
               <pando.quick>${pando.quick}</pando.quick>
               <pando.sampleOffset>${pando.sampleOffset}</pando.sampleOffset>
+              <pando.testLogs>${project.build.directory}/surefire-reports</pando.testLogs>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -42,7 +43,7 @@ public final class HangWatchdog implements TestExecutionListener {
     private static final String TIMEOUT_MODE = "junit.jupiter.execution.timeout.mode";
 
     /** The process's own standard error. Tests replace {@code System.err}, and Surefire loses its end in a halt. */
-    private static final PrintStream STDERR = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
+    static final PrintStream STDERR = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
 
     private final List<Future<?>> alarms = new ArrayList<>();
 
@@ -104,7 +105,12 @@ public final class HangWatchdog implements TestExecutionListener {
     private static void dump(String name, long elapsedMs) {
         // A test that times out may never reach the code that ends its child processes.
         Runtime.getRuntime().addShutdownHook(new Thread(HangWatchdog::endChildProcesses));
-        STDERR.printf("%s has not ended after %d s. Thread dump:%n%n%s", name, elapsedMs / 1_000, ThreadDump.take());
+        STDERR.printf(
+                Locale.ROOT,
+                "%s has not ended after %d s. Thread dump:%n%n%s",
+                name,
+                elapsedMs / 1_000,
+                ThreadDump.take());
     }
 
     private static void halt(String name, long elapsedMs) {
@@ -130,7 +136,7 @@ public final class HangWatchdog implements TestExecutionListener {
         return own.or(() -> plan.getParent(test).flatMap(parent -> timeoutOf(plan, parent)));
     }
 
-    private static String nameOf(TestIdentifier test) {
+    static String nameOf(TestIdentifier test) {
         TestSource source = test.getSource().orElse(null);
         if (source instanceof MethodSource method) {
             String name = method.getClassName() + "." + method.getMethodName();

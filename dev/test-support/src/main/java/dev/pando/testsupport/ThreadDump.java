@@ -3,6 +3,7 @@ package dev.pando.testsupport;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MonitorInfo;
 import java.lang.management.ThreadInfo;
+import java.util.Locale;
 
 /** Describes this JVM's threads and child processes. {@link ThreadInfo#toString} would stop after eight frames. */
 final class ThreadDump {
@@ -15,7 +16,7 @@ final class ThreadDump {
         }
         for (ProcessHandle child : ProcessHandle.current().descendants().toList()) {
             String command = child.info().commandLine().orElse("unknown command");
-            text.append("Child process %d: %s\n".formatted(child.pid(), command));
+            text.append(String.format(Locale.ROOT, "Child process %d: %s\n", child.pid(), command));
         }
         return text.toString();
     }
