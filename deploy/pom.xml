@@ -44,16 +44,15 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <!-- A shell redirects the output, because outputFile would also receive the JVM's warnings. -->
-              <executable>sh</executable>
+              <!-- WriteCompletion writes the file itself, because outputFile would also receive the JVM's warnings. -->
+              <executable>${java.home}/bin/java</executable>
               <arguments>
-                <argument>-c</argument>
-                <argument>unset PANDO_CONFIG; mkdir -p target; sh bin/pando completion >target/completion.bash</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-cp</argument>
+                <argument>${pando.jar}</argument>
+                <argument>archive/WriteCompletion.java</argument>
+                <argument>target/completion.bash</argument>
               </arguments>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-                <PANDO_JAR>${pando.jar}</PANDO_JAR>
-              </environmentVariables>
             </configuration>
           </execution>
         </executions>
