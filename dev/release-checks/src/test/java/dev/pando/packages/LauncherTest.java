@@ -177,6 +177,16 @@ final class LauncherTest {
     }
 
     @Test
+    void openJ9GetsNoLoggingFlags() throws Exception {
+        fakeJava("21");
+        assertThat(arguments("pando status")).contains("-Xlog");
+
+        Files.createDirectories(javaHome.resolve("lib/j9vm"));
+        assertThat(arguments("pando status")).doesNotContain("-Xlog");
+        assertThat(arguments("pando run")).doesNotContain("-Xlog");
+    }
+
+    @Test
     void rejectsAnOldJavaByItsOutputOrItsReleaseFile() throws Exception {
         Path java = fakeJava("1.8.0_402");
         Map<String, String> variables = Map.of("JAVA_HOME", javaHome.toString());
