@@ -41,7 +41,7 @@ final class ServiceUnitTest {
     @Test
     void unitPassesSystemdVerification() throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(ANALYZE), ANALYZE + " is not installed.");
-        String launcher = DEPLOY.resolve("bin/pando").toString(); // Pando is not installed here
+        String launcher = "/bin/sh"; // systemd requires an existing program, and Pando is not installed here
         String unit = Files.readString(UNIT).replace("/usr/bin/pando", launcher);
         Path copy = Files.writeString(dir.resolve("pando.service"), unit);
         Process process = new ProcessBuilder(List.of(ANALYZE.toString(), "verify", "--man=no", copy.toString()))
