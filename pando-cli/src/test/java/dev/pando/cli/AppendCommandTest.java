@@ -83,7 +83,7 @@ final class AppendCommandTest {
                 .isEqualTo(1);
 
         assertThat(cli.err())
-                .isEqualTo("pando append: %s does not exist; give an existing file, or - for standard input%n"
+                .isEqualTo("pando append: %s does not exist; give an existing file, or - for standard input\n"
                         .formatted(folder.resolve("none")));
         assertThat(cluster.calls).isEmpty();
     }

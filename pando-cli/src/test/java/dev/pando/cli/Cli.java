@@ -86,11 +86,12 @@ public final class Cli {
         return out.toByteArray();
     }
 
+    /** Returns standard output, with a newline in place of the platform's line separator. */
     public String out() {
-        return out.toString(UTF_8);
+        return out.toString(UTF_8).replace(System.lineSeparator(), "\n");
     }
 
     public String err() {
-        return err.toString(UTF_8);
+        return err.toString(UTF_8).replace(System.lineSeparator(), "\n");
     }
 }

@@ -88,7 +88,7 @@ final class CommandInBackground implements AutoCloseable {
             }
             for (int i = offset; i < offset + length; i++) {
                 if (bytes[i] == '\n') {
-                    lines.add(line.toString(UTF_8));
+                    lines.add(line.toString(UTF_8).replaceFirst("\r$", ""));
                     line.reset();
                 } else {
                     line.write(bytes[i]);

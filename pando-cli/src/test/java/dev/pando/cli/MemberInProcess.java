@@ -123,7 +123,7 @@ final class MemberInProcess implements AutoCloseable {
             public void flush() {
                 String text = toString(UTF_8);
                 if (text.contains("\n")) {
-                    firstLine.complete(text.substring(0, text.indexOf('\n')));
+                    firstLine.complete(text.lines().findFirst().orElseThrow());
                 }
             }
         };
