@@ -5,6 +5,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.format.Postponement;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -126,7 +127,12 @@ public record Entry(LogEntry encoded) {
 
     @Override
     public String toString() {
-        return "Entry[index=%d, term=%d, kind=%s, %d bytes]"
-                .formatted(index(), term(), kind(), encoded.payloadLength());
+        return String.format(
+                Locale.ROOT,
+                "Entry[index=%d, term=%d, kind=%s, %d bytes]",
+                index(),
+                term(),
+                kind(),
+                encoded.payloadLength());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.internal.format.OperatorEntries;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class LargeCatalogTest {
         assertThatThrownBy(() -> {
                     RaftOptions options = Raft.options();
                     for (int i = 0; i < 2_000; i++) {
-                        String name = "%04d".formatted(i) + "€".repeat(96);
+                        String name = String.format(Locale.ROOT, "%04d", i) + "€".repeat(96);
                         MachineType<Long, Long> type = new MachineType<>(name, Codec.longs(), Codec.longs());
                         options = ids.add(type.id()) ? register(options, type) : options;
                     }

@@ -14,6 +14,7 @@ import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -122,10 +123,16 @@ final class OlderMemberOptionsTest {
             }
             return new Verdict.Refusal(
                     Verdict.Code.OPTIONS,
-                    ("All members must use the same options. The maximum entry size (maxEntryBytes) is %d bytes on the"
+                    String.format(
+                            Locale.ROOT,
+                            "All members must use the same options."
+                                    + " The maximum entry size (maxEntryBytes) is %d bytes on the"
                                     + " accepting member and %d on the connecting member; the election timeout is %d"
-                                    + " ms and %d ms respectively.")
-                            .formatted(LOW, hello.maxEntryBytes(), own.electionTimeoutMs(), hello.electionTimeoutMs()));
+                                    + " ms and %d ms respectively.",
+                            LOW,
+                            hello.maxEntryBytes(),
+                            own.electionTimeoutMs(),
+                            hello.electionTimeoutMs()));
         }
 
         @Override

@@ -23,6 +23,7 @@ import dev.pando.recipes.ReplicatedMap;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -71,7 +72,7 @@ final class MachineCommandsTest {
         String skip = "pando skip " + halt.index() + " --via " + via;
 
         assertThat(cli.run("status", "--via", via)).isZero();
-        assertThat(cli.out()).contains("""
+        assertThat(cli.out()).contains(String.format(Locale.ROOT, """
 
                 state machine  kind  state
                 ledger         echo  halted at %d
@@ -80,15 +81,15 @@ final class MachineCommandsTest {
                 ledger: %s
                 If a command causes this on every member, skip it with `%s`.
 
-                """.formatted(halt.index(), halt.getMessage(), skip));
+                """, halt.index(), halt.getMessage(), skip));
         assertThat(cli.run("status", "--via", via, "--json")).isZero();
         assertThat(Json.parse(cli.out()).at("/machines/details"))
-                .isEqualTo(Json.parse("""
+                .isEqualTo(Json.parse(String.format(Locale.ROOT, """
                 [{"name": "ledger", "kind": "echo", "state": "halted", "haltedIndex": %d, "trouble": "%s",
                   "remedy": "skip", "skipCommand": "%s"},
                  {"name": "ö \\u001b[2J", "kind": "", "state": "running", "haltedIndex": 0, "trouble": "",
                   "remedy": "", "skipCommand": null}]
-                """.formatted(halt.index(), halt.getMessage(), skip)));
+                """, halt.index(), halt.getMessage(), skip)));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -198,16 +199,20 @@ final class MapCommandsTest {
         assertThat(run("delete", "lock", "--if-version", first)).isEqualTo(9);
         assertThat(cli.out()).isEmpty();
         assertThat(Json.parse(output("get", "lock", "--json")).toString())
-                .isEqualTo("{\"key\":\"lock\",\"version\":%s,\"value\":\"c\",\"expiresAtMs\":%d}"
-                        .formatted(second, map.get("lock").orElseThrow().expiresAtMs()));
+                .isEqualTo(String.format(
+                        Locale.ROOT,
+                        "{\"key\":\"lock\",\"version\":%s,\"value\":\"c\",\"expiresAtMs\":%d}",
+                        second,
+                        map.get("lock").orElseThrow().expiresAtMs()));
         assertThat(output("delete", "lock", "--if-version", second)).isEqualTo("deleted\n");
         assertThat(run("delete", "lock", "--if-version", second)).isEqualTo(9);
     }
 
     @Test
     void listsPageByPage() {
-        List<String> keys =
-                IntStream.range(0, 2_100).mapToObj("page/%04d"::formatted).toList();
+        List<String> keys = IntStream.range(0, 2_100)
+                .mapToObj(number -> String.format(Locale.ROOT, "page/%04d", number))
+                .toList();
         for (int first = 0; first < keys.size(); first += 700) {
             MapTransaction<byte[]> batch = map.transaction();
             keys.subList(first, first + 700).forEach(key -> batch.put(key, new byte[] {'v'}));

@@ -5,6 +5,7 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -142,8 +143,13 @@ final class EntryCache extends ByValue {
             return Entries.NONE;
         }
         if (!contains(from) || !contains(to)) {
-            throw new InvariantViolation("Entries %d to %d were requested, but only %d to %d are in memory."
-                    .formatted(from, to, firstIndex, nextIndex - 1));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "Entries %d to %d were requested, but only %d to %d are in memory.",
+                    from,
+                    to,
+                    firstIndex,
+                    nextIndex - 1));
         }
         int first = numberWith(from);
         EntryRun[] slice = new EntryRun[numberWith(to) - first + 1];

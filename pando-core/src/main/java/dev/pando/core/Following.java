@@ -9,6 +9,7 @@ import dev.pando.core.message.Message.AppendRequest;
 import dev.pando.core.message.Message.AppendResponse;
 import dev.pando.core.message.Message.InstallRequest;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The follower side of replication: accepts the leader's entries (§3.5) or a snapshot (§5.1). A follower acknowledges
@@ -102,8 +103,13 @@ final class Following {
         for (EntryRun run : Entries.runsOf(request.entries())) {
             LogEntry entry = run.first();
             if (entry.index() != request.previousIndex() + 1 + position || entry.term() > request.term()) {
-                throw new InvariantViolation("%s does not belong at position %d of a request of term %d after index %d."
-                        .formatted(entry, position, request.term(), request.previousIndex()));
+                throw new InvariantViolation(String.format(
+                        Locale.ROOT,
+                        "%s does not belong at position %d of a request of term %d after index %d.",
+                        entry,
+                        position,
+                        request.term(),
+                        request.previousIndex()));
             }
             position += run.size();
         }
@@ -148,8 +154,11 @@ final class Following {
     private void restart(SnapshotPoint point) {
         LeaderState leader = state.leading();
         if (leader != null && point.term() == leader.term) {
-            throw new InvariantViolation("The leader of term %d is missing its own committed entry at index %d."
-                    .formatted(leader.term, point.index()));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The leader of term %d is missing its own committed entry at index %d.",
+                    leader.term,
+                    point.index()));
         }
         boolean isLeaderStale = leader != null
                 || (state.role instanceof FollowerState follower && follower.verifiedIndex >= point.index());

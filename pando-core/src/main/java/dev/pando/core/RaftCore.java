@@ -14,6 +14,7 @@ import dev.pando.core.message.Message.TimeoutNow;
 import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.core.message.Message.VoteResponse;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -510,7 +511,13 @@ public final class RaftCore {
 
     @Override
     public String toString() {
-        return "%s %s in term %d, log to %d, committed to %d"
-                .formatted(role(), state.self.brief(), term(), lastIndex(), commitIndex());
+        return String.format(
+                Locale.ROOT,
+                "%s %s in term %d, log to %d, committed to %d",
+                role(),
+                state.self.brief(),
+                term(),
+                lastIndex(),
+                commitIndex());
     }
 }

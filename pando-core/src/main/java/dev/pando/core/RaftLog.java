@@ -11,6 +11,7 @@ import dev.pando.core.membership.Server;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,18 +90,29 @@ final class RaftLog extends ByValue {
     private void check(StoredLog stored) {
         SnapshotPoint snapshot = stored.snapshot();
         if (snapshot.index() < stored.baseIndex() || snapshot.index() > commitIndex) {
-            throw new InvariantViolation(
-                    "The log begins after index %d and is committed up to %d, but the snapshot is at index %d."
-                            .formatted(stored.baseIndex(), commitIndex, snapshot.index()));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The log begins after index %d and is committed up to %d, but the snapshot is at index %d.",
+                    stored.baseIndex(),
+                    commitIndex,
+                    snapshot.index()));
         }
         if (!matches(snapshot.index(), snapshot.term())) {
-            throw new InvariantViolation("The snapshot ends at index %d with term %d, but the log has term %d there."
-                    .formatted(snapshot.index(), snapshot.term(), termAt(snapshot.index())));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The snapshot ends at index %d with term %d, but the log has term %d there.",
+                    snapshot.index(),
+                    snapshot.term(),
+                    termAt(snapshot.index())));
         }
         ConfigurationAt atSnapshot = configurations.committed(snapshot.index());
         if (snapshot.index() > 0 && !atSnapshot.equals(snapshot.configuration())) {
-            throw new InvariantViolation("The snapshot at index %d has %s, but the log has %s there."
-                    .formatted(snapshot.index(), snapshot.configuration(), atSnapshot));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The snapshot at index %d has %s, but the log has %s there.",
+                    snapshot.index(),
+                    snapshot.configuration(),
+                    atSnapshot));
         }
     }
 
@@ -249,9 +261,12 @@ final class RaftLog extends ByValue {
      */
     void truncate(long from, long term) {
         if (from <= commitIndex) {
-            throw new InvariantViolation(
-                    "The leader of term %d conflicts with this log at index %d, but the commit index is %d."
-                            .formatted(term, from, commitIndex));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The leader of term %d conflicts with this log at index %d, but the commit index is %d.",
+                    term,
+                    from,
+                    commitIndex));
         }
         if (from <= requestedIndex) {
             truncateFrom = truncateFrom == 0 ? from : Math.min(truncateFrom, from);
@@ -296,9 +311,12 @@ final class RaftLog extends ByValue {
             return;
         }
         if (index > Math.min(commitIndex, requestedIndex)) {
-            throw new InvariantViolation(
-                    "The log was compacted up to %d, but is only committed up to %d and written up to %d."
-                            .formatted(index, commitIndex, requestedIndex));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The log was compacted up to %d, but is only committed up to %d and written up to %d.",
+                    index,
+                    commitIndex,
+                    requestedIndex));
         }
         terms.compact(index);
         cache.compact(index);
@@ -314,9 +332,13 @@ final class RaftLog extends ByValue {
      */
     void restart(SnapshotPoint point, long term) {
         if (point.index() <= commitIndex || point.term() > term) {
-            throw new InvariantViolation(
-                    "Cannot install a snapshot at index %d of term %d: the commit index is %d and the term %d."
-                            .formatted(point.index(), point.term(), commitIndex, term));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "Cannot install a snapshot at index %d of term %d: the commit index is %d and the term %d.",
+                    point.index(),
+                    point.term(),
+                    commitIndex,
+                    term));
         }
         restart = point;
         truncateFrom = 0;
@@ -334,8 +356,12 @@ final class RaftLog extends ByValue {
 
     void commitTo(long index) {
         if (index < commitIndex || index > lastIndex()) {
-            throw new InvariantViolation("The commit index can't go from %d to %d in a log that ends at %d."
-                    .formatted(commitIndex, index, lastIndex()));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The commit index can't go from %d to %d in a log that ends at %d.",
+                    commitIndex,
+                    index,
+                    lastIndex()));
         }
         commitIndex = index;
         configurations.commit(index);

@@ -10,6 +10,7 @@ import dev.pando.core.message.Message.AppendRequest;
 import dev.pando.core.message.Message.AppendResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,8 +102,12 @@ final class Replication {
 
     private void accepted(Progress progress, long index) {
         if (index > log.lastIndex()) {
-            throw new InvariantViolation("Member %s acknowledged index %d, but the leader's log ends at %d."
-                    .formatted(progress.member, index, log.lastIndex()));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "Member %s acknowledged index %d, but the leader's log ends at %d.",
+                    progress.member,
+                    index,
+                    log.lastIndex()));
         }
         progress.accepted(index);
         progress.catchUp.acknowledged(progress.matchIndex, log.lastIndex(), state.options.electionTicks());

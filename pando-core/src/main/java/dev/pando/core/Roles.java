@@ -4,6 +4,7 @@ import dev.pando.core.CandidateState.Bootstrap;
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,16 +64,16 @@ final class Roles {
      */
     FollowerState follow(MemberId leader, boolean isLeaseFree) {
         if (state.role instanceof LeaderState) {
-            throw new InvariantViolation(
-                    "Both %s and this member are leaders in term %d.".formatted(leader, state.term()));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT, "Both %s and this member are leaders in term %d.", leader, state.term()));
         }
         if (state.role instanceof CandidateState) {
             becomeFollower();
         }
         FollowerState follower = (FollowerState) state.role;
         if (follower.leader != null && !follower.leader.equals(leader)) {
-            throw new InvariantViolation(
-                    "Both %s and %s are leaders in term %d.".formatted(leader, follower.leader, state.term()));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT, "Both %s and %s are leaders in term %d.", leader, follower.leader, state.term()));
         }
         follower.leader = leader;
         state.termGap = 0;

@@ -2,6 +2,7 @@ package dev.pando.core;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Maps every log index to its term, using memory proportional to the number of terms. Terms never decrease along the
@@ -38,9 +39,13 @@ final class TermRuns extends ByValue {
                 runs.isEmpty() ? lastIndex == baseIndex : firsts[0] == baseIndex + 1 && lastIndex >= this.lastIndex;
         boolean isBase = baseIndex >= 0 && (baseIndex == 0) == (baseTerm == 0);
         if (!fits || !isBase) {
-            throw new InvariantViolation(
-                    "The term runs %s do not fit a log that begins after index %d of term %d and ends at %d."
-                            .formatted(runs, baseIndex, baseTerm, lastIndex));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "The term runs %s do not fit a log that begins after index %d of term %d and ends at %d.",
+                    runs,
+                    baseIndex,
+                    baseTerm,
+                    lastIndex));
         }
         this.lastIndex = lastIndex;
     }
@@ -73,8 +78,12 @@ final class TermRuns extends ByValue {
     /** Returns the term at an index from the base to the last entry; 0 at index 0. */
     long termAt(long index) {
         if (index < baseIndex || index > lastIndex) {
-            throw new InvariantViolation("No term is known at %d: the log begins after %d and ends at %d."
-                    .formatted(index, baseIndex, lastIndex));
+            throw new InvariantViolation(String.format(
+                    Locale.ROOT,
+                    "No term is known at %d: the log begins after %d and ends at %d.",
+                    index,
+                    baseIndex,
+                    lastIndex));
         }
         int run = runOf(index);
         return run < 0 ? baseTerm : terms[run];

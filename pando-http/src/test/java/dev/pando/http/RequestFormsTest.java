@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
@@ -61,8 +62,10 @@ class RequestFormsTest {
         try (HttpServer server = options.start(log.member(0), ":0")) {
             int port = server.uri().getPort();
             String byIp = "curl -k https://127.0.0.1:" + port;
-            String byName = "curl --cacert ca.crt --resolve pando-0.test:%1$d:127.0.0.1 https://pando-0.test:%1$d"
-                    .formatted(port);
+            String byName = String.format(
+                    Locale.ROOT,
+                    "curl --cacert ca.crt --resolve pando-0.test:%1$d:127.0.0.1 https://pando-0.test:%1$d",
+                    port);
             String token = " -H 'Authorization: Bearer " + TOKEN + "'";
             Map<String, Integer> expected = Map.of(
                     byIp + "/health/live", 200,

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -91,7 +92,7 @@ final class RocksCheckpointTest {
     private void assertBoth(String name, int value) throws IOException {
         try (Scripted copy = new Scripted(directory(name), "blobs")) {
             assertThat(copy.read(reader -> all(reader) + " " + all(reader.family("blobs"))))
-                    .isEqualTo("[a=%d] [b=%d]".formatted(value, value));
+                    .isEqualTo(String.format(Locale.ROOT, "[a=%d] [b=%d]", value, value));
         }
     }
 

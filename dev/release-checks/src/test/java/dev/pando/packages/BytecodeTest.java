@@ -10,18 +10,27 @@ import java.util.Collections;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** The published jars run on Java 17, whichever JDK built them, and a debugger can show their variables. */
+/**
+ * The published jars run on Java 17, whichever JDK built them, a debugger can show their variables, and they print
+ * numbers alike in every locale.
+ */
 final class BytecodeTest {
     private static final int WITHOUT_SOURCE = Opcodes.ACC_SYNTHETIC | Opcodes.ACC_ABSTRACT;
+    private static final Pattern NUMBER_FORMAT = Pattern.compile("%[-+,.($<0-9]*[defg]");
 
     static Stream<Path> jars() {
         return Stream.concat(
@@ -48,6 +57,50 @@ final class BytecodeTest {
             }
         }
         assertThat(stripped).isEmpty();
+    }
+
+    /** Even a plain {@code %d} depends on the locale, which chooses the digits. */
+    @ParameterizedTest
+    @MethodSource("jars")
+    void numbersAreNotFormattedInTheDefaultLocale(Path jar) throws IOException {
+        List<String> localized = new ArrayList<>();
+        for (ClassNode type : classes(jar)) {
+            for (MethodNode method : type.methods) {
+                if (formatsInTheDefaultLocale(method) && hasNumberFormatWithoutLocale(method)) {
+                    localized.add(type.name + "." + method.name);
+                }
+            }
+        }
+        assertThat(localized)
+                .as("methods that need String.format(Locale.ROOT, ...)")
+                .isEmpty();
+    }
+
+    private static boolean formatsInTheDefaultLocale(MethodNode method) {
+        for (AbstractInsnNode instruction : method.instructions) {
+            if (instruction instanceof MethodInsnNode call
+                    && call.owner.startsWith("java/")
+                    && List.of("format", "formatted", "printf").contains(call.name)
+                    && !call.desc.contains("Locale")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasNumberFormatWithoutLocale(MethodNode method) {
+        for (AbstractInsnNode instruction : method.instructions) {
+            if (instruction instanceof LdcInsnNode constant
+                    && NUMBER_FORMAT.matcher(constant.cst.toString()).find()
+                    && !isLocale(constant.getPrevious())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isLocale(AbstractInsnNode instruction) {
+        return instruction instanceof FieldInsnNode field && field.owner.equals("java/util/Locale");
     }
 
     private static boolean lacksNames(MethodNode method) {

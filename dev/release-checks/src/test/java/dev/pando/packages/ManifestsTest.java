@@ -100,7 +100,7 @@ final class ManifestsTest {
         Manifest set = kind(hosts, "StatefulSet");
         String address = set.environment()
                 .get("PANDO_ADVERTISE")
-                .replace("$(POD)", set.at("metadata/name").getAsString() + "-%d");
+                .replace("$(POD)", set.at("metadata/name").getAsString() + "-%s");
 
         assertThat(set.environment().get("PANDO_PEERS").split(",", -1))
                 .hasSize(set.at("spec/replicas").getAsInt())

@@ -14,6 +14,7 @@ import dev.pando.http.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -78,7 +79,12 @@ public final class HostCommand implements Callable<Integer> {
             print(
                     host,
                     "up",
-                    "host listens on %s with %d group(s), data in %s".formatted(host.address(), groups, data())
+                    String.format(
+                                    Locale.ROOT,
+                                    "host listens on %s with %d group(s), data in %s",
+                                    host.address(),
+                                    groups,
+                                    data())
                             + (http == null ? "" : ", HTTP at " + http));
             if (exitWithStdin) {
                 Thread reader = new Thread(() -> closeAtEndOfInput(host), "pando-stdin");

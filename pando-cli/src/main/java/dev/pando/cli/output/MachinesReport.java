@@ -9,6 +9,7 @@ import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the state machines of the member that reported a status, as text or JSON. */
@@ -114,13 +115,14 @@ final class MachinesReport {
                 List<String> awaited = versions.awaited().stream()
                         .map(member -> StatusReport.named(status, member))
                         .toList();
-                lines.append("%s: version %d is active, and %s supports %d%s.%n"
-                        .formatted(
-                                TerminalText.escape(machine.name()),
-                                versions.active(),
-                                status.self().brief(),
-                                versions.supported(),
-                                awaited.isEmpty() ? "" : "; waiting for " + String.join(", ", awaited)));
+                lines.append(String.format(
+                        Locale.ROOT,
+                        "%s: version %d is active, and %s supports %d%s.%n",
+                        TerminalText.escape(machine.name()),
+                        versions.active(),
+                        status.self().brief(),
+                        versions.supported(),
+                        awaited.isEmpty() ? "" : "; waiting for " + String.join(", ", awaited)));
             }
         }
         return lines.isEmpty() ? "" : lines + System.lineSeparator();

@@ -12,6 +12,7 @@ import dev.pando.cli.support.LineTooLongException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -83,20 +84,22 @@ final class LineAppender {
         ErrorReport failure = ErrorReport.of(cause);
         return new CommandException(
                 failure.exitCode(),
-                "line %,d was not %s, %s%s: %s"
-                        .formatted(
-                                sent.line(),
-                                cause instanceof NotDoneException ? "appended" : "acknowledged",
-                                upTo(sent.line() - 1),
-                                laterLines(),
-                                failure.message()),
+                String.format(
+                        Locale.ROOT,
+                        "line %,d was not %s, %s%s: %s",
+                        sent.line(),
+                        cause instanceof NotDoneException ? "appended" : "acknowledged",
+                        upTo(sent.line() - 1),
+                        laterLines(),
+                        failure.message()),
                 cause);
     }
 
     private String upTo(long line) {
         return last == null || line == 0
                 ? "no earlier line was appended"
-                : "the %,d before it were appended, the last at index %d".formatted(line, last.index());
+                : String.format(
+                        Locale.ROOT, "the %,d before it were appended, the last at index %d", line, last.index());
     }
 
     /** Waits for the appends still in flight, and describes their outcomes. */
@@ -114,7 +117,7 @@ final class LineAppender {
                 open++;
             }
         }
-        return (appended == 0 ? "" : ", %,d after it were also appended".formatted(appended))
-                + (open == 0 ? "" : ", %,d after it may have been appended".formatted(open));
+        return (appended == 0 ? "" : String.format(Locale.ROOT, ", %,d after it were also appended", appended))
+                + (open == 0 ? "" : String.format(Locale.ROOT, ", %,d after it may have been appended", open));
     }
 }

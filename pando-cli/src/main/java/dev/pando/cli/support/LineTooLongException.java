@@ -1,6 +1,7 @@
 package dev.pando.cli.support;
 
 import java.io.IOException;
+import java.util.Locale;
 
 /** An input line exceeds the maximum entry size. */
 public final class LineTooLongException extends IOException {
@@ -9,7 +10,8 @@ public final class LineTooLongException extends IOException {
     private final long lineNumber;
 
     public LineTooLongException(long lineNumber, int maxLineBytes) {
-        super("line %,d exceeds the maximum entry size of %,d bytes".formatted(lineNumber, maxLineBytes));
+        super(String.format(
+                Locale.ROOT, "line %,d exceeds the maximum entry size of %,d bytes", lineNumber, maxLineBytes));
         this.lineNumber = lineNumber;
     }
 

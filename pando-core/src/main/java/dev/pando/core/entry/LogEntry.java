@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
@@ -304,7 +305,14 @@ public final class LogEntry {
 
     @Override
     public String toString() {
-        return "%s(%d, term %d, session %x/%d, %d bytes)"
-                .formatted(kind(), index(), term(), session(), sequence(), payloadLength());
+        return String.format(
+                Locale.ROOT,
+                "%s(%d, term %d, session %x/%d, %d bytes)",
+                kind(),
+                index(),
+                term(),
+                session(),
+                sequence(),
+                payloadLength());
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.core.entry;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Consecutive entries that the leader is asked to append. They have no index or term yet.
@@ -77,6 +78,6 @@ public record Proposal(EntryKind kind, long session, long sequence, int machine,
 
     @Override
     public String toString() {
-        return "%s(session %x/%d, %d entries)".formatted(kind, session, sequence, size());
+        return String.format(Locale.ROOT, "%s(session %x/%d, %d entries)", kind, session, sequence, size());
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.core.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,7 @@ class NetTest {
             add(total, net.counts);
         }
         System.out.printf(
+                Locale.ROOT,
                 "%d seeds: %d terms, %d committed, %d proposed, %d reads, %d changes (%d joint, of which %d"
                         + " were left by another leader; %d refused for the quorum), %d transfers, %d crashes,"
                         + " %d truncations, %d partitions, %d loads, %d compactions, %d snapshot installs%n",

@@ -17,6 +17,7 @@ import dev.pando.recipes.ReplicatedMap;
 import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -128,7 +129,7 @@ final class ConsoleOfHostTest {
     }
 
     private static String name(int number) {
-        return "tenant-%04d".formatted(number);
+        return String.format(Locale.ROOT, "tenant-%04d", number);
     }
 
     private static String[] namesOf(IntStream numbers) {

@@ -15,6 +15,7 @@ import dev.pando.recipes.ShardedMap;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -122,8 +123,7 @@ final class ConsolePictures {
             }
             permits.acquireUninterruptibly();
             member.log()
-                    .appendAsync("order %d: %d boxes of apples"
-                            .formatted(number, 1 + number % 17)
+                    .appendAsync(String.format(Locale.ROOT, "order %d: %d boxes of apples", number, 1 + number % 17)
                             .getBytes(UTF_8))
                     .whenComplete((where, failure) -> permits.release());
         }

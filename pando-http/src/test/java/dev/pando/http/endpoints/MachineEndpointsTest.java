@@ -24,6 +24,7 @@ import dev.pando.testsupport.RealClock;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -52,13 +53,18 @@ class MachineEndpointsTest {
             assertThat(client.send("PUT", "/map/k", "v").status()).isEqualTo(200);
             JsonNode status = client.get("/status").json();
             assertThat(OpenApi.of(client).violations("Status", status)).isEmpty();
-            assertThat(status.at("/machines/details")).isEqualTo(Client.json("""
+            assertThat(status.at("/machines/details"))
+                    .isEqualTo(Client.json(String.format(
+                            Locale.ROOT,
+                            """
                     [{"name": "../<b>ö?#%%", "kind": "ledger", "state": "halted", "haltedIndex": %1$d, "trouble": "%2$s",
                       "remedy": "skip", "skipCommand": "pando skip %1$d --via %3$s"},
                      {"name": "settings", "kind": "pando/map", "state": "running", "haltedIndex": 0, "trouble": "",
                       "remedy": "", "skipCommand": null}]
-                    """.formatted(
-                            halt.index(), halt.getMessage(), member.self().address())));
+                    """,
+                            halt.index(),
+                            halt.getMessage(),
+                            member.self().address())));
             assertProblem(client.get("/health/ready"), Problem.HALTED, false);
 
             assertProblem(client.postJson("/skip", "{\"index\": 1}"), Problem.NOT_DONE, false);

@@ -16,6 +16,7 @@ import dev.pando.recipes.ReplicatedMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -268,11 +269,18 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             row(table, "without snapshots", without);
             row(table, "during snapshots", during);
             return table
-                    + "%np99 latency during snapshots is %.1f times the baseline%n".formatted(p99Ratio())
-                    + "written: %.2f s, %,.0f MB/s of keys and values, under put load%n"
-                            .formatted(writeSeconds(), megabytes() / writeSeconds())
-                    + "restored: %.2f s from restart to the first read, %,.0f MB/s%n"
-                            .formatted(restoreSeconds, megabytes() / restoreSeconds);
+                    + String.format(
+                            Locale.ROOT, "%np99 latency during snapshots is %.1f times the baseline%n", p99Ratio())
+                    + String.format(
+                            Locale.ROOT,
+                            "written: %.2f s, %,.0f MB/s of keys and values, under put load%n",
+                            writeSeconds(),
+                            megabytes() / writeSeconds())
+                    + String.format(
+                            Locale.ROOT,
+                            "restored: %.2f s from restart to the first read, %,.0f MB/s%n",
+                            restoreSeconds,
+                            megabytes() / restoreSeconds);
         }
 
         private void row(TextTable table, String name, Interval interval) {

@@ -4,6 +4,7 @@ import dev.pando.lab.process.MemberProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 
@@ -17,7 +18,7 @@ record ClockJump(Clocks clocks, Victims victims, Random random) implements Fault
         int hours = 1 + random.nextInt(random.nextBoolean() ? 24 : MAX_HOURS);
         int difference = random.nextBoolean() ? hours : -hours;
         set(skewed, Duration.ofHours(difference));
-        String what = "shifted the clocks of %s by %+,d h".formatted(Names.of(skewed), difference);
+        String what = String.format(Locale.ROOT, "shifted the clocks of %s by %+,d h", Names.of(skewed), difference);
         return new Injection(what, Set.of(), () -> set(skewed, Duration.ZERO));
     }
 

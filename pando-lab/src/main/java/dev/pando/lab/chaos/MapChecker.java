@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +62,21 @@ final class MapChecker {
                 Long value = values.putIfAbsent(call.version(), call.value());
                 Long version = versions.putIfAbsent(call.value(), call.version());
                 if (value != null && value != call.value()) {
-                    violations.add("version %d of key %s was reported for two values, %d and %d"
-                            .formatted(call.version(), call.key(), value, call.value()));
+                    violations.add(String.format(
+                            Locale.ROOT,
+                            "version %d of key %s was reported for two values, %d and %d",
+                            call.version(),
+                            call.key(),
+                            value,
+                            call.value()));
                 } else if (version != null && version != call.version()) {
-                    violations.add("value %d of key %s was put twice, as version %d and as version %d"
-                            .formatted(call.value(), call.key(), version, call.version()));
+                    violations.add(String.format(
+                            Locale.ROOT,
+                            "value %d of key %s was put twice, as version %d and as version %d",
+                            call.value(),
+                            call.key(),
+                            version,
+                            call.version()));
                 }
             }
         }
@@ -78,9 +89,13 @@ final class MapChecker {
         for (MapCall call : calls) {
             Long held = conflictingValue(call, values);
             if (held != null && held == call.expected()) {
-                violations.add(
-                        "client %d's compare-and-set of key %s to %d was rejected, although the key held the expected value"
-                                .formatted(call.client(), call.key(), call.value()));
+                violations.add(String.format(
+                        Locale.ROOT,
+                        "client %d's compare-and-set of key %s to %d was rejected, although the key held the"
+                                + " expected value",
+                        call.client(),
+                        call.key(),
+                        call.value()));
             }
         }
     }

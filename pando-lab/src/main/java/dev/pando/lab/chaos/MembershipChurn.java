@@ -5,6 +5,7 @@ import dev.pando.lab.process.HostCluster;
 import dev.pando.lab.process.MemberProcess;
 import dev.pando.lab.process.Processes;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Random;
 
 /**
@@ -69,8 +70,13 @@ record MembershipChurn(
         int drainSteps = cluster.startDrain(leaving).await().steps().size();
         cluster.retire(leaving);
         faultEnvironment.forget(leaving);
-        return Injection.completed("added host %s and rebalanced in %d steps, then drained host %s in %d"
-                .formatted(Names.of(added), rebalanceSteps, Names.of(leaving), drainSteps));
+        return Injection.completed(String.format(
+                Locale.ROOT,
+                "added host %s and rebalanced in %d steps, then drained host %s in %d",
+                Names.of(added),
+                rebalanceSteps,
+                Names.of(leaving),
+                drainSteps));
     }
 
     /**
@@ -84,16 +90,23 @@ record MembershipChurn(
             cluster.resume(lost);
             cluster.awaitLeaders();
             int steps = cluster.startRebalance().await().steps().size();
-            return Injection.completed("deleted the data of host %s, restarted it and rebalanced in %d steps"
-                    .formatted(Names.of(lost), steps));
+            return Injection.completed(String.format(
+                    Locale.ROOT,
+                    "deleted the data of host %s, restarted it and rebalanced in %d steps",
+                    Names.of(lost),
+                    steps));
         }
         MemberProcess added = cluster.add();
         cluster.awaitLeaders();
         int steps = cluster.startDrain(lost).await().steps().size();
         cluster.remove(lost);
         faultEnvironment.forget(lost);
-        return Injection.completed("deleted the data of host %s, added host %s and drained the dead one in %d steps"
-                .formatted(Names.of(lost), Names.of(added), steps));
+        return Injection.completed(String.format(
+                Locale.ROOT,
+                "deleted the data of host %s, added host %s and drained the dead one in %d steps",
+                Names.of(lost),
+                Names.of(added),
+                steps));
     }
 
     private MemberProcess loseOne() throws IOException, InterruptedException {

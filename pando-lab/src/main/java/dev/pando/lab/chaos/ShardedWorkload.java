@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -133,8 +134,13 @@ final class ShardedWorkload implements Workload {
         String values = shard.byHost().entrySet().stream()
                 .map(host -> describe(host.getValue().get(disputed.first())) + " on " + host.getKey())
                 .collect(Collectors.joining(", "));
-        return Optional.of("the replicas of %s differ in %d key(s); %s is %s"
-                .formatted(shard.group(), disputed.size(), disputed.first(), values));
+        return Optional.of(String.format(
+                Locale.ROOT,
+                "the replicas of %s differ in %d key(s); %s is %s",
+                shard.group(),
+                disputed.size(),
+                disputed.first(),
+                values));
     }
 
     private static String describe(@Nullable Stored stored) {

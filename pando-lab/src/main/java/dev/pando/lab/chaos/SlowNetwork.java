@@ -4,6 +4,7 @@ import dev.pando.lab.process.MemberProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 
@@ -26,8 +27,12 @@ record SlowNetwork(Network network, Victims victims, Random random, Duration ele
         for (MemberProcess member : slowed) {
             network.slow(member, delay, delay.dividedBy(JITTER_DIVISOR), loss);
         }
-        String what = "delayed the traffic of %s by %,d ms, with %d %% packet loss"
-                .formatted(Names.of(slowed), delay.toMillis(), loss);
+        String what = String.format(
+                Locale.ROOT,
+                "delayed the traffic of %s by %,d ms, with %d %% packet loss",
+                Names.of(slowed),
+                delay.toMillis(),
+                loss);
         return new Injection(what, Set.of(), network::heal);
     }
 }

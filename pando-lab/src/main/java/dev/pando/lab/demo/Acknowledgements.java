@@ -4,6 +4,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.lab.process.GapTracker;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -118,7 +119,8 @@ final class Acknowledgements {
     synchronized void awaitUntil(String what, BooleanSupplier holds, Duration limit) throws InterruptedException {
         boolean isInTime = await(holds, limit);
         if (!isInTime) {
-            throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what));
+            throw new CommandException(
+                    String.format(Locale.ROOT, "timed out after %d s waiting until %s", limit.toSeconds(), what));
         }
     }
 
@@ -144,7 +146,10 @@ final class Acknowledgements {
     }
 
     private CommandException stalled(Duration limit) {
-        return new CommandException(
-                "no append was acknowledged for %d s (%,d acknowledged so far)".formatted(limit.toSeconds(), count));
+        return new CommandException(String.format(
+                Locale.ROOT,
+                "no append was acknowledged for %d s (%,d acknowledged so far)",
+                limit.toSeconds(),
+                count));
     }
 }

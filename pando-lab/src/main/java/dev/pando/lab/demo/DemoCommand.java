@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -163,8 +164,12 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void checkUsage() {
         if (!scenario.supportsMembers(members())) {
-            throw usageError("--members must be %s with --scenario %s, not %d"
-                    .formatted(scenario.memberRange(), scenario.label(), members()));
+            throw usageError(String.format(
+                    Locale.ROOT,
+                    "--members must be %s with --scenario %s, not %d",
+                    scenario.memberRange(),
+                    scenario.label(),
+                    members()));
         }
         if (lines < 0) {
             throw usageError("--lines must be 0 or more, not " + lines);

@@ -7,6 +7,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.PandoFacade;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /** A member's Raft log, which can be read from the first entry more than once. */
@@ -23,12 +24,19 @@ interface EntrySource {
                 for (long index = 1; index <= lastIndex; index++) {
                     long expected = index;
                     Entry entry = entries.poll(timeout)
-                            .orElseThrow(
-                                    () -> new CommandException("the member at %s did not return entry %,d within %d s"
-                                            .formatted(address, expected, timeout.toSeconds())));
+                            .orElseThrow(() -> new CommandException(String.format(
+                                    Locale.ROOT,
+                                    "the member at %s did not return entry %,d within %d s",
+                                    address,
+                                    expected,
+                                    timeout.toSeconds())));
                     if (entry.index() != expected) {
-                        throw new CommandException("the member at %s returned entry %,d instead of entry %,d"
-                                .formatted(address, entry.index(), expected));
+                        throw new CommandException(String.format(
+                                Locale.ROOT,
+                                "the member at %s returned entry %,d instead of entry %,d",
+                                address,
+                                entry.index(),
+                                expected));
                     }
                     consumer.accept(entry);
                 }

@@ -4,6 +4,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.lab.process.MemberProcess;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 
 /** Compares the members' Raft logs with each other by digest, while appends continue. */
@@ -23,8 +24,12 @@ final class LogComparison {
         for (MemberProcess member : members.subList(1, members.size())) {
             byte[] found = digest(logs.apply(member), lastIndex);
             if (!MessageDigest.isEqual(expected, found)) {
-                throw new CommandException("the logs of %s and %s differ within their first %,d entries"
-                        .formatted(first, member, lastIndex));
+                throw new CommandException(String.format(
+                        Locale.ROOT,
+                        "the logs of %s and %s differ within their first %,d entries",
+                        first,
+                        member,
+                        lastIndex));
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.pando.lab.demo;
 
+import java.util.Locale;
 import java.util.Random;
 
 /**
@@ -67,12 +68,13 @@ record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isAbandoned
 
     @Override
     public String toString() {
-        return "the %s leaves; the %s is killed %d ms after %s%s"
-                .formatted(
-                        seedLeaves ? "seed" : "joiner",
-                        isOfSeed ? "seed" : "joiner",
-                        delayMs,
-                        step,
-                        abandonsJoin() || abandonsLeave() ? ", and its membership change is abandoned" : "");
+        return String.format(
+                Locale.ROOT,
+                "the %s leaves; the %s is killed %d ms after %s%s",
+                seedLeaves ? "seed" : "joiner",
+                isOfSeed ? "seed" : "joiner",
+                delayMs,
+                step,
+                abandonsJoin() || abandonsLeave() ? ", and its membership change is abandoned" : "");
     }
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -66,7 +67,7 @@ final class ReadBack {
         try (Listener entries = client.tail(index, true)) {
             return entries.poll(timeout)
                     .orElseThrow(() -> new CommandException(
-                            "cannot read entry %,d, although it was acknowledged".formatted(index)))
+                            String.format(Locale.ROOT, "cannot read entry %,d, although it was acknowledged", index)))
                     .session();
         }
     }

@@ -40,13 +40,14 @@ record Report(
 
     @Override
     public String failureSummary() {
-        return "%,d entries are missing, %,d out of order, %,d repeated, %,d were never sent; the members' logs %s"
-                .formatted(
-                        difference.missing(),
-                        difference.outOfOrder(),
-                        difference.repeated(),
-                        difference.invented(),
-                        logsIdentical ? "are identical" : "differ from each other");
+        return String.format(
+                Locale.ROOT,
+                "%,d entries are missing, %,d out of order, %,d repeated, %,d were never sent; the members' logs %s",
+                difference.missing(),
+                difference.outOfOrder(),
+                difference.repeated(),
+                difference.invented(),
+                logsIdentical ? "are identical" : "differ from each other");
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.pando.lab.process.ProgressLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -125,8 +126,12 @@ final class ScenarioDriver {
                 .commitIndex();
         ReportedMembers reported = new ReportedMembers();
         Await.until(
-                () -> "the members are exactly %s, all voters with the first %,d entries; the leader reports %s"
-                        .formatted(cluster.members(), committed, reported),
+                () -> String.format(
+                        Locale.ROOT,
+                        "the members are exactly %s, all voters with the first %,d entries; the leader reports %s",
+                        cluster.members(),
+                        committed,
+                        reported),
                 limit,
                 () -> reported.update(cluster.status()) && reported.areVoters(expected, committed));
     }
@@ -181,8 +186,13 @@ final class ScenarioDriver {
         @Override
         public String toString() {
             return members.stream()
-                    .map(member -> "%s %s %s up to %d"
-                            .formatted(member.id().brief(), member.role(), member.state(), member.matchIndex()))
+                    .map(member -> String.format(
+                            Locale.ROOT,
+                            "%s %s %s up to %d",
+                            member.id().brief(),
+                            member.role(),
+                            member.state(),
+                            member.matchIndex()))
                     .collect(Collectors.joining(", "));
         }
     }

@@ -9,6 +9,7 @@ import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.ProgressLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * Runs a demo scenario that consists of rounds. Several clients append at a steady rate until the scenario's last
@@ -53,7 +54,8 @@ final class ScenarioRun {
         try {
             return runScenario();
         } catch (RuntimeException e) {
-            String where = "%s with seed %d, %s: ".formatted(settings.scenario().label(), settings.seed(), stage);
+            String where = String.format(
+                    Locale.ROOT, "%s with seed %d, %s: ", settings.scenario().label(), settings.seed(), stage);
             throw new CommandException(
                     ExitCode.FAILED, where + ErrorReport.of(e).message(), e);
         }

@@ -55,14 +55,13 @@ record ShardsReport(
 
     @Override
     public String failureSummary() {
-        return "%,d keys are missing, %,d have a wrong value or version, %,d were never put; the replicas %s"
-                .formatted(
-                        check.missing(),
-                        check.wrong(),
-                        check.invented(),
-                        check.replicasIdentical()
-                                ? "of each shard are identical"
-                                : "of a shard differ from each other");
+        return String.format(
+                Locale.ROOT,
+                "%,d keys are missing, %,d have a wrong value or version, %,d were never put; the replicas %s",
+                check.missing(),
+                check.wrong(),
+                check.invented(),
+                check.replicasIdentical() ? "of each shard are identical" : "of a shard differ from each other");
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pando.lab.process;
 
 import dev.pando.cli.support.CommandException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -32,8 +33,8 @@ public final class Await {
         Optional<T> found = poll.poll();
         while (found.isEmpty()) {
             if (System.nanoTime() - startNs > limit.toNanos()) {
-                throw new CommandException(
-                        "timed out after %d s waiting until %s".formatted(limit.toSeconds(), what.get()));
+                throw new CommandException(String.format(
+                        Locale.ROOT, "timed out after %d s waiting until %s", limit.toSeconds(), what.get()));
             }
             Thread.sleep(POLL_MS);
             found = poll.poll();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -157,9 +158,13 @@ public final class HostCluster extends Processes {
         List<String> troubles = new ArrayList<>();
         try (PandoClient client = connect(addresses())) {
             return Await.value(
-                    () ->
-                            "the fleet is idle, and every shard has a leader and %d running voters; the first of %d problem(s) is %s"
-                                    .formatted(REPLICAS, troubles.size(), troubles.get(0)),
+                    () -> String.format(
+                            Locale.ROOT,
+                            "the fleet is idle, and every shard has a leader and %d running voters;"
+                                    + " the first of %d problem(s) is %s",
+                            REPLICAS,
+                            troubles.size(),
+                            troubles.get(0)),
                     limit,
                     () -> {
                         GroupListing listing = client.groups().list();

@@ -9,6 +9,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -86,8 +87,8 @@ public final class Relocation {
             } catch (TimeoutException e) {
                 if (steps() == before) {
                     task.cancel(true);
-                    throw new CommandException(
-                            "the %s completed no step for %d s".formatted(what, STEP_TIMEOUT.toSeconds()));
+                    throw new CommandException(String.format(
+                            Locale.ROOT, "the %s completed no step for %d s", what, STEP_TIMEOUT.toSeconds()));
                 }
             }
         }

@@ -2,6 +2,7 @@ package dev.pando.lab.sim;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -36,6 +37,7 @@ final class CoverageGoals {
         if (totals.seeds() < MANY_SEEDS || never.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("%,d seeds never reached %s".formatted(totals.seeds(), String.join(", ", never)));
+        return Optional.of(
+                String.format(Locale.ROOT, "%,d seeds never reached %s", totals.seeds(), String.join(", ", never)));
     }
 }

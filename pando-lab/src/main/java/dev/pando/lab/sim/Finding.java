@@ -60,7 +60,8 @@ record Finding(String commit, Violation violation, SimulationResult original, Sh
         table.row(List.of("violation", sentence()));
         table.row(List.of("run", size(shown.result())));
         if (shown.runs() > 0) {
-            table.row(List.of("shrunk from", "%s, in %,d runs".formatted(size(original), shown.runs())));
+            table.row(List.of(
+                    "shrunk from", String.format(Locale.ROOT, "%s, in %,d runs", size(original), shown.runs())));
         }
         table.row(List.of("replay", replay()));
         table.row(List.of("", "add --trace FILE.html to get a space-time diagram"));

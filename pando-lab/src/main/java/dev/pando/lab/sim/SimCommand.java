@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -167,9 +168,15 @@ public final class SimCommand implements Callable<Integer> {
     private Optional<String> failureMessage(Totals totals, CoverageGoals goals) {
         if (!findings.isEmpty()) {
             Finding first = findings.get(0);
-            String others = findings.size() == 1 ? "" : " (and %,d more)".formatted(findings.size() - 1);
-            return Optional.of("seed %d violates %s%s; replay it with %s"
-                    .formatted(first.seed(), first.sentence(), others, first.replay()));
+            String others =
+                    findings.size() == 1 ? "" : String.format(Locale.ROOT, " (and %,d more)", findings.size() - 1);
+            return Optional.of(String.format(
+                    Locale.ROOT,
+                    "seed %d violates %s%s; replay it with %s",
+                    first.seed(),
+                    first.sentence(),
+                    others,
+                    first.replay()));
         }
         return goals.failureMessage(totals);
     }

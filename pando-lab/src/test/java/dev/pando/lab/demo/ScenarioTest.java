@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -144,9 +145,17 @@ final class ScenarioTest {
 
     private static String expected(
             String scenario, int rounds, int kills, int closes, int joins, int leaves, int undone) {
-        return ("{'scenario':'%s','rounds':%d,'seed':1,'kills':%d,'closes':%d,'joins':%d,'leaves':%d,'undone':%d,"
-                        + "'missing':0,'invented':0,'repeated':0,'outOfOrder':0,'logsIdentical':true,'ok':true}")
-                .formatted(scenario, rounds, kills, closes, joins, leaves, undone)
+        return String.format(
+                        Locale.ROOT,
+                        "{'scenario':'%s','rounds':%d,'seed':1,'kills':%d,'closes':%d,'joins':%d,'leaves':%d,'undone':%d,"
+                                + "'missing':0,'invented':0,'repeated':0,'outOfOrder':0,'logsIdentical':true,'ok':true}",
+                        scenario,
+                        rounds,
+                        kills,
+                        closes,
+                        joins,
+                        leaves,
+                        undone)
                 .replace('\'', '"');
     }
 }

@@ -21,6 +21,7 @@ import dev.pando.transport.Packet.AppendRefused;
 import dev.pando.transport.Packet.Refusal;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,8 @@ final class AppendAdmission {
     private void admit(Append append, Session session, Consumer<AppendRefused> reject) {
         long next = session.lastSequence() + 1;
         if (append.firstSequence() > next) {
-            String detail = "The session expects sequence number %d; retry from there.".formatted(next);
+            String detail =
+                    String.format(Locale.ROOT, "The session expects sequence number %d; retry from there.", next);
             reject.accept(rejection(append, new Refusal(Refusal.Code.OUT_OF_SEQUENCE, null, detail), next));
             return;
         }

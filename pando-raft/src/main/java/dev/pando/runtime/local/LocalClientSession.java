@@ -18,6 +18,7 @@ import dev.pando.runtime.node.ProxiedAppend;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,7 +59,7 @@ final class LocalClientSession implements ClientSession {
 
     @Override
     public String id() {
-        return "%016x-%d".formatted(session, opened);
+        return String.format(Locale.ROOT, "%016x-%d", session, opened);
     }
 
     @Override

@@ -21,6 +21,7 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -170,12 +171,16 @@ public final class StartupRepair {
     }
 
     private void failOversized(long fromIndex) {
-        end(new InvalidDataException(
-                ("The log in %s is corrupt, and the replacement entries from index %d on exceed the %d KiB that"
-                                + " this process can repair at once. Restart it with a larger heap, up to 4 GiB (-Xmx), or"
-                                + " remove member %s from its cluster and join as a new member with an empty data directory."
-                                + " Move the old one away instead of deleting it.")
-                        .formatted(directory.path(), fromIndex, maxBufferedBytes >> 10, identity.member())));
+        end(new InvalidDataException(String.format(
+                Locale.ROOT,
+                "The log in %s is corrupt, and the replacement entries from index %d on exceed the %d KiB that"
+                        + " this process can repair at once. Restart it with a larger heap, up to 4 GiB (-Xmx), or"
+                        + " remove member %s from its cluster and join as a new member with an empty data directory."
+                        + " Move the old one away instead of deleting it.",
+                directory.path(),
+                fromIndex,
+                maxBufferedBytes >> 10,
+                identity.member())));
     }
 
     /**

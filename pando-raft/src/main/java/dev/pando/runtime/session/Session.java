@@ -3,6 +3,7 @@ package dev.pando.runtime.session;
 import dev.pando.core.membership.MemberId;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,9 +147,14 @@ public final class Session {
      */
     void append(long firstSequence, int count, long firstIndex, long term, long timeMs) {
         if (firstSequence != lastSequence + 1) {
-            throw new IllegalStateException("Session %x has sequence number %d at index %d after %d: the log breaks the"
-                            .formatted(id, firstSequence, firstIndex, lastSequence)
-                    + " rule that a session's numbers follow one another.");
+            throw new IllegalStateException(String.format(
+                    Locale.ROOT,
+                    "Session %x has sequence number %d at index %d after %d: the log breaks the"
+                            + " rule that a session's numbers follow one another.",
+                    id,
+                    firstSequence,
+                    firstIndex,
+                    lastSequence));
         }
         lastSequence = firstSequence + count - 1;
         renew(firstIndex + count - 1, timeMs);

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,9 +178,11 @@ public final class SessionTable {
     private Session sessionOf(LogEntry entry) {
         Session session = sessions.get(entry.session());
         if (session == null) {
-            throw new IllegalStateException(
-                    "Index %d belongs to session %x, which is not open: the log violates an invariant."
-                            .formatted(entry.index(), entry.session()));
+            throw new IllegalStateException(String.format(
+                    Locale.ROOT,
+                    "Index %d belongs to session %x, which is not open: the log violates an invariant.",
+                    entry.index(),
+                    entry.session()));
         }
         return session;
     }
@@ -194,9 +197,11 @@ public final class SessionTable {
         ByteBuffer in = ByteBuffer.wrap(payload);
         MemberId owner = payload.length == Long.BYTES ? null : new MemberId(in.getLong(), in.getLong());
         if (sessions.get(id) != null) {
-            throw new IllegalStateException(
-                    "Session %x is opened again at index %d: the log breaks the rule that it is opened once."
-                            .formatted(id, index));
+            throw new IllegalStateException(String.format(
+                    Locale.ROOT,
+                    "Session %x is opened again at index %d: the log breaks the rule that it is opened once.",
+                    id,
+                    index));
         }
         if (owner != null) {
             // A restarted member has forgotten the appends that its earlier session had in flight.

@@ -6,6 +6,7 @@ import dev.pando.HostedGroup;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.local.ReplicaView;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -13,7 +14,9 @@ import org.junit.jupiter.api.Test;
 
 final class ReplicaRotationTest {
     private static List<String> names(int from, int to) {
-        return IntStream.range(from, to).mapToObj("%03d"::formatted).toList();
+        return IntStream.range(from, to)
+                .mapToObj(number -> String.format(Locale.ROOT, "%03d", number))
+                .toList();
     }
 
     private static List<List<String>> fourTurns(int groups, Predicate<String> isWanted) {

@@ -18,6 +18,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -304,16 +305,17 @@ final class SessionTableTest {
 
     private static List<String> described(SessionTable table) {
         return table.sorted().stream()
-                .map(s -> "%d of %s, ttl %d, opened %d, last %d at %d, %d ms, %s"
-                        .formatted(
-                                s.id(),
-                                s.owner(),
-                                s.ttlMs(),
-                                s.openedIndex(),
-                                s.lastSequence(),
-                                s.lastIndex(),
-                                s.lastTimeMs(),
-                                s.runs()))
+                .map(s -> String.format(
+                        Locale.ROOT,
+                        "%d of %s, ttl %d, opened %d, last %d at %d, %d ms, %s",
+                        s.id(),
+                        s.owner(),
+                        s.ttlMs(),
+                        s.openedIndex(),
+                        s.lastSequence(),
+                        s.lastIndex(),
+                        s.lastTimeMs(),
+                        s.runs()))
                 .toList();
     }
 

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -133,7 +134,7 @@ class OpenGroupCheckTest {
     @Test
     void theCheckReadsTheLargestCatalogOnceAndGetsTheStoreThatIsReturned() throws IOException {
         Configuration largest = ALONE.withMachines(IntStream.range(0, CatalogLimits.MAX_MACHINES)
-                .mapToObj(i -> new CatalogEntry("%0100d".formatted(i), "k".repeat(23), false))
+                .mapToObj(i -> new CatalogEntry(String.format(Locale.ROOT, "%0100d", i), "k".repeat(23), false))
                 .toList());
         List<LogEntry> entries = write(largest);
         try (DataDirectory directory = open()) {

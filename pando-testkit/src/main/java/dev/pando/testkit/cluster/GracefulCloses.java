@@ -7,6 +7,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -65,8 +66,12 @@ public final class GracefulCloses {
                 && previous.member.self().id().equals(member.self().id())
                 && !hasDiskFault.test(machine);
         if (isCleanRestart && commitIndex < previous.acknowledgedIndex) {
-            String message = "%s has acknowledged entry %d before it closed, but restarts with commit index %d"
-                    .formatted(machine, previous.acknowledgedIndex, commitIndex);
+            String message = String.format(
+                    Locale.ROOT,
+                    "%s has acknowledged entry %d before it closed, but restarts with commit index %d",
+                    machine,
+                    previous.acknowledgedIndex,
+                    commitIndex);
             onViolation.accept(new Violation("RestartKnowsOwnWrites", message));
         }
     }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -266,7 +267,7 @@ public abstract class CustomLogStoreContract {
     /** Returns the number of entries read. */
     private int checkRead(long from, long to, int maxBytes, String when) throws IOException {
         List<byte[]> found = store().read(from, to, maxBytes);
-        String call = "read(%d, %d, %d) %s".formatted(from, to, maxBytes, when);
+        String call = String.format(Locale.ROOT, "read(%d, %d, %d) %s", from, to, maxBytes, when);
         assertThat((long) found.size())
                 .as("the number of entries from %s", call)
                 .isBetween(1L, to - from + 1);

@@ -385,8 +385,8 @@ final class ReleasesTest {
 
     @Test
     void jsonIsComparedAsMembersCompareIt() {
-        assertThat(withJson("{\"sum\":%d,\"b\":2,\"a\":1}").run()).hasSize(1);
-        assertFails(withJson("{\"sum\":%d,\"b\":2,\"a\":3}"), "in the new release");
+        assertThat(withJson("{\"sum\":%s,\"b\":2,\"a\":1}").run()).hasSize(1);
+        assertFails(withJson("{\"sum\":%s,\"b\":2,\"a\":3}"), "in the new release");
     }
 
     @Test

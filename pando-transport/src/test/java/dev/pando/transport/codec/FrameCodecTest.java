@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -142,7 +143,7 @@ final class FrameCodecTest {
     @Test
     void theLargestCatalogFitsEveryFrameWhateverTheEntryLimit() throws WireFormatException {
         List<CatalogEntry> catalog = IntStream.range(0, CatalogLimits.MAX_MACHINES)
-                .mapToObj(i -> new CatalogEntry("%0100d".formatted(i), "k".repeat(23), false))
+                .mapToObj(i -> new CatalogEntry(String.format(Locale.ROOT, "%0100d", i), "k".repeat(23), false))
                 .toList();
         Server server = new Server(new MemberId(1, 1), "a:1");
         Configuration largest = Configuration.of(server).atLevel(2).withMachines(catalog);

@@ -13,6 +13,7 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.testing.RecordingHandler;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
@@ -80,8 +81,12 @@ public final class Throughput {
             counter.left.await();
             double seconds = (System.nanoTime() - start) / 1e9;
             System.out.printf(
+                    Locale.ROOT,
                     "%-24s %,12.0f packets/s  %8.1f MB/s  %.4f writes/packet%n",
-                    name, count / seconds, sockets.writtenBytes() / seconds / 1e6, (double) sockets.writes() / count);
+                    name,
+                    count / seconds,
+                    sockets.writtenBytes() / seconds / 1e6,
+                    (double) sockets.writes() / count);
         }
     }
 
@@ -96,7 +101,8 @@ public final class Throughput {
                 connection.send(0, packet);
                 clientHandler.events().take();
             }
-            System.out.printf("%-24s %12.1f us%n", "round trip", (System.nanoTime() - start) / 1e3 / count);
+            System.out.printf(
+                    Locale.ROOT, "%-24s %12.1f us%n", "round trip", (System.nanoTime() - start) / 1e3 / count);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.pando.lab.chaos.proxy;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 
@@ -41,8 +42,8 @@ final class Faults {
     /** @throws IllegalArgumentException if a duration is negative or the percentage is not 0 to 100 */
     void delay(Duration delay, Duration jitter, int lossPercent) {
         if (delay.isNegative() || jitter.isNegative() || lossPercent < 0 || lossPercent > 100) {
-            throw new IllegalArgumentException(
-                    "Invalid delay %s, jitter %s or loss percentage %d.".formatted(delay, jitter, lossPercent));
+            throw new IllegalArgumentException(String.format(
+                    Locale.ROOT, "Invalid delay %s, jitter %s or loss percentage %d.", delay, jitter, lossPercent));
         }
         delayNs = delay.toNanos();
         jitterNs = jitter.toNanos();

@@ -18,6 +18,7 @@ import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,7 @@ final class PlacementPrioritiesTest {
         List<Placement> placed = random(random, /* groups= */ 30, hosts.subList(0, usedHosts), /* maxVoters= */ 5);
         for (Placement group : placed) {
             String name = List.of("g%d", "a-%d-of-30", "b-%d-of-30").get(random.nextInt(3));
-            groups.add(group(name.formatted(groups.size()), Mobility.FREE, group.voters()));
+            groups.add(group(String.format(Locale.ROOT, name, groups.size()), Mobility.FREE, group.voters()));
         }
         return groups;
     }
@@ -65,7 +66,7 @@ final class PlacementPrioritiesTest {
         NewReplicas replicas = new NewReplicas(existing, topology);
         List<Placement> all = new ArrayList<>(existing);
         for (int i = 0; i < count; i++) {
-            String name = pattern.formatted(i);
+            String name = String.format(Locale.ROOT, pattern, i);
             all.add(group(name, Mobility.FREE, replicas.choose(name, List.of(), List.of(), 3)));
         }
         return all;

@@ -4,6 +4,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.DurableFiles;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,8 @@ public final class SnapshotNames {
 
     /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
     public static Path unfinished(Path folder, long index, long term, long number) {
-        return folder.resolve("%016x-%016x-%d".formatted(index, term, number) + DurableFiles.UNFINISHED);
+        return folder.resolve(
+                String.format(Locale.ROOT, "%016x-%016x-%d", index, term, number) + DurableFiles.UNFINISHED);
     }
 
     public static Path checkpointFile(Path folder, String id) {

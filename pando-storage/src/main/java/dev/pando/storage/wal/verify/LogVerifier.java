@@ -19,6 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -178,8 +179,14 @@ public final class LogVerifier {
                     segment.path(),
                     Math.min(known.end(), segment.end()),
                     Math.min(segment.lastIndex() + 1, header.before().index()),
-                    "the segment ends at offset %d with entry %d, but it ended at offset %d when %s was created."
-                            .formatted(segment.end(), segment.lastIndex(), known.end(), fileName(next.path()))));
+                    String.format(
+                            Locale.ROOT,
+                            "the segment ends at offset %d with entry %d, but it ended at offset %d"
+                                    + " when %s was created.",
+                            segment.end(),
+                            segment.lastIndex(),
+                            known.end(),
+                            fileName(next.path()))));
         }
     }
 
