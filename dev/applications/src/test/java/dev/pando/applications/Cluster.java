@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -153,7 +154,7 @@ final class Cluster implements AutoCloseable {
     }
 
     Account newAccount() {
-        return newAccount("account-%03d".formatted(accounts.size()));
+        return newAccount(String.format(Locale.ROOT, "account-%03d", accounts.size()));
     }
 
     Account newAccount(String name) {

@@ -24,6 +24,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -144,8 +145,13 @@ final class ShopTest {
             assertThat(restartsFromSnapshots).isPositive();
         }
         System.out.printf(
+                Locale.ROOT,
                 "%d kills, %d restarts from a snapshot, %d customers, %d orders, %d emails%n",
-                rounds, restartsFromSnapshots, replies.size(), orders.size(), emails);
+                rounds,
+                restartsFromSnapshots,
+                replies.size(),
+                orders.size(),
+                emails);
     }
 
     private void restock(int round) throws Exception {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -72,6 +73,7 @@ public final class BackupBenchmark {
 
     private static void report(String step, long bytes, long startNanos) {
         System.out.printf(
+                Locale.ROOT,
                 "%-8s %d MB in %.1f s, with a heap limit of %d MiB%n",
                 step,
                 bytes / 1_000_000,

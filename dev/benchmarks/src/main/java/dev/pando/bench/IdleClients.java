@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class IdleClients {
                     System.gc();
                     Runtime runtime = Runtime.getRuntime();
                     System.out.printf(
+                            Locale.ROOT,
                             "%.1f MiB of heap, %d threads, %d descriptors%n",
                             (runtime.totalMemory() - runtime.freeMemory()) / (double) (1 << 20),
                             Thread.getAllStackTraces().size(),
@@ -92,8 +94,13 @@ public final class IdleClients {
             }
             requests.println();
             System.out.printf(
+                    Locale.ROOT,
                     "%s, %d idle clients, connected in %.1f s, after %d appends: %s%n",
-                    args[2], count, seconds, APPENDS, reports.readLine());
+                    args[2],
+                    count,
+                    seconds,
+                    APPENDS,
+                    reports.readLine());
         } finally {
             member.destroyForcibly().waitFor();
         }

@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -177,7 +178,12 @@ public final class Gate implements Callable<Integer> {
         } finally {
             threads.shutdownNow();
         }
-        out.printf("%d of %d compatibility checks passed in %d s.%n", passed, runs.size(), secondsSince(startNanos));
+        out.printf(
+                Locale.ROOT,
+                "%d of %d compatibility checks passed in %d s.%n",
+                passed,
+                runs.size(),
+                secondsSince(startNanos));
         return passed == runs.size() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
@@ -192,8 +198,13 @@ public final class Gate implements Callable<Integer> {
             }
         }
         boolean passed = result.problems().isEmpty();
-        StringBuilder report = new StringBuilder("%s %s (%d s): %s"
-                .formatted(passed ? "PASS" : "FAIL", run.id(), secondsSince(startNanos), result.summary()));
+        StringBuilder report = new StringBuilder(String.format(
+                Locale.ROOT,
+                "%s %s (%d s): %s",
+                passed ? "PASS" : "FAIL",
+                run.id(),
+                secondsSince(startNanos),
+                result.summary()));
         result.problems().forEach(problem -> report.append("\n  - ").append(problem));
         if (!passed) {
             report.append("\n  Data, process logs and thread dumps: ").append(directory);

@@ -93,7 +93,7 @@ final class CommandsReference {
     private String page() {
         StringBuilder page = new StringBuilder(HEAD);
         for (ExitCode code : ExitCode.values()) {
-            page.append("| %d | %s |\n".formatted(code.code(), cell(code.meaning())));
+            page.append(String.format(Locale.ROOT, "| %d | %s |\n", code.code(), cell(code.meaning())));
         }
         page.append("\n## Commands\n\n| Command | Description |\n| --- | --- |\n");
         List<CommandSpec> commands = commands(root.commandLine());

@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -103,14 +104,14 @@ final class HttpFuzzTest {
         URI address = address();
         int first = input.length == 0 ? 0 : input[0] & 0xff;
         int length = Math.max(0, input.length - 1);
-        byte[] head = """
+        byte[] head = String.format(Locale.ROOT, """
                 %s HTTP/1.1\r
                 Host: %s\r
                 Content-Type: application/json\r
                 Content-Length: %d\r
                 Connection: close\r
                 \r
-                """.formatted(ROUTES.get(first % ROUTES.size()), address.getAuthority(), length)
+                """, ROUTES.get(first % ROUTES.size()), address.getAuthority(), length)
                 .getBytes(ISO_8859_1);
         byte[] request = new byte[head.length + length];
         System.arraycopy(head, 0, request, 0, head.length);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -78,7 +79,8 @@ final class Main implements Callable<Integer> {
         }
         long executions = outcomes.stream().mapToLong(Outcome::executions).sum();
         long found = outcomes.stream().filter(Outcome::hasFailed).count();
-        out("%-44s %,12d %31s".formatted("all", executions, found == 0 ? "nothing" : found + " failed"));
+        out(String.format(
+                Locale.ROOT, "%-44s %,12d %31s", "all", executions, found == 0 ? "nothing" : found + " failed"));
         return found == 0 ? 0 : 1;
     }
 
@@ -90,13 +92,14 @@ final class Main implements Callable<Integer> {
     record Outcome(Target target, long executions, long seconds, long coverage, boolean hasFailed, Path log) {
         @Override
         public String toString() {
-            return "%-44s %,12d %,10d %,9d  %s"
-                    .formatted(
-                            target.name(),
-                            executions,
-                            executions / Math.max(1, seconds),
-                            coverage,
-                            hasFailed ? "see " + log : "nothing");
+            return String.format(
+                    Locale.ROOT,
+                    "%-44s %,12d %,10d %,9d  %s",
+                    target.name(),
+                    executions,
+                    executions / Math.max(1, seconds),
+                    coverage,
+                    hasFailed ? "see " + log : "nothing");
         }
     }
 }

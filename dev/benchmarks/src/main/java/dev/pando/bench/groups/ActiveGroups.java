@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -57,7 +58,11 @@ public final class ActiveGroups {
         }
         for (int i = 0; i < GROUPS.length; i++) {
             Arrays.sort(ratios[i]);
-            System.out.printf("%d groups: %.0f%% of a plain member (median)%n", GROUPS[i], 100 * ratios[i][rounds / 2]);
+            System.out.printf(
+                    Locale.ROOT,
+                    "%d groups: %.0f%% of a plain member (median)%n",
+                    GROUPS[i],
+                    100 * ratios[i][rounds / 2]);
         }
         hosts.forEach(Host::close);
         plain.forEach(Member::close);
@@ -79,8 +84,13 @@ public final class ActiveGroups {
     }
 
     private static String describe(String setting, Result result) {
-        return "; %s: %,.0f/s, %.1f us of CPU each, %.0f per round"
-                .formatted(setting, result.perSecond(), result.cpuMicros(), result.cpuMicrosPerRound());
+        return String.format(
+                Locale.ROOT,
+                "; %s: %,.0f/s, %.1f us of CPU each, %.0f per round",
+                setting,
+                result.perSecond(),
+                result.cpuMicros(),
+                result.cpuMicrosPerRound());
     }
 
     private static List<Member> leaders(List<Host> hosts, int groups) {

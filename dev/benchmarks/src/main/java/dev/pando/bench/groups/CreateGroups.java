@@ -3,6 +3,7 @@ package dev.pando.bench.groups;
 import dev.pando.Host;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /** Measures one call that creates many groups on three new hosts. Arguments: an empty directory and their number. */
 public final class CreateGroups {
@@ -21,7 +22,11 @@ public final class CreateGroups {
         double cpuSeconds = Hosts.cpuSeconds();
         long startNanos = System.nanoTime();
         Hosts.createThroughClient(hosts, groups);
-        return "%d groups created in %.1f s, with %.1f s of CPU"
-                .formatted(groups, Hosts.secondsSince(startNanos), Hosts.cpuSeconds() - cpuSeconds);
+        return String.format(
+                Locale.ROOT,
+                "%d groups created in %.1f s, with %.1f s of CPU",
+                groups,
+                Hosts.secondsSince(startNanos),
+                Hosts.cpuSeconds() - cpuSeconds);
     }
 }

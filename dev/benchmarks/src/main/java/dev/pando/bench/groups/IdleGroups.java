@@ -8,6 +8,7 @@ import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -39,7 +40,7 @@ public final class IdleGroups {
         Hosts.forEach(groups, group -> Hosts.create(hosts, group)
                 .thenCompose(created -> Hosts.submit(Hosts.seedOf(hosts, group), group)));
         double seconds = Hosts.secondsSince(startNanos);
-        System.out.printf("%d groups created in %.1f s%n", groups, seconds);
+        System.out.printf(Locale.ROOT, "%d groups created in %.1f s%n", groups, seconds);
         Thread.sleep(Math.max(SETTLE_MS, FIRST_SCRUB_MS - (long) (seconds * 1_000)));
 
         long cpuNanos = system.getProcessCpuTime();
@@ -47,15 +48,18 @@ public final class IdleGroups {
         Thread.sleep(MEASURE_MS);
         double cores = (system.getProcessCpuTime() - cpuNanos) / 1e9 / Hosts.secondsSince(startNanos);
         System.out.printf(
+                Locale.ROOT,
                 "Per host: %.1f%% of a core, %d threads, %d descriptors%n",
                 100 * cores / hosts.size(),
                 (threads.getThreadCount() - threadsBefore) / hosts.size(),
                 (system.getOpenFileDescriptorCount() - descriptorsBefore) / hosts.size());
         int replicas = groups * hosts.size();
         System.out.printf(
+                Locale.ROOT,
                 "Per replica: %.1f KiB of heap, %d KiB of files%n",
-                (retainedBytes() - heapBefore) / 1024.0 / replicas, fileBytes(directory) / replicas / 1024);
-        System.out.printf("%d of %d replicas are ready%n", readyReplicas(hosts, groups), replicas);
+                (retainedBytes() - heapBefore) / 1024.0 / replicas,
+                fileBytes(directory) / replicas / 1024);
+        System.out.printf(Locale.ROOT, "%d of %d replicas are ready%n", readyReplicas(hosts, groups), replicas);
         hosts.forEach(Host::close);
     }
 

@@ -9,6 +9,7 @@ import dev.pando.RaftException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Stops two of four hosts, both voters of the metadata group, and counts the failed writes to the groups that keep their
@@ -62,7 +63,8 @@ public final class MetadataOutage {
                         write(during, group);
                     }
                 }
-                System.out.printf("%d of %,d writes to %d groups failed%n", failures, writes, groups.size());
+                System.out.printf(
+                        Locale.ROOT, "%d of %,d writes to %d groups failed%n", failures, writes, groups.size());
                 confirmOutage(during);
             }
         }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -52,8 +53,12 @@ public final class ShardHeap {
                 double peak = peakMebibytes(host, maps, rounds);
                 long writes = (long) CLIENTS * BURST * rounds * shards;
                 System.out.printf(
+                        Locale.ROOT,
                         "%d shards, %d writes: %.1f MiB before, at most %.1f MiB under load%n",
-                        shards, writes, idle, peak);
+                        shards,
+                        writes,
+                        idle,
+                        peak);
             }
         } finally {
             host.destroyForcibly().waitFor();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -79,7 +80,7 @@ public final class Soak {
                 round.drain();
             }
             String usage = sample();
-            System.out.printf("%5.0f s %,9d writes%s%n", Hosts.secondsSince(startNanos), writes, usage);
+            System.out.printf(Locale.ROOT, "%5.0f s %,9d writes%s%n", Hosts.secondsSince(startNanos), writes, usage);
             long elapsedMs = (long) (1000 * Hosts.secondsSince(startNanos));
             long nextRoundMs = number * ROUND_MS + 1;
             Thread.sleep(Math.max(0, nextRoundMs - elapsedMs));
@@ -99,8 +100,11 @@ public final class Soak {
         for (int i = 0; i < HOSTS; i++) {
             require(hosts.get(i).isAlive(), "Host " + i + " has exited.");
             heap[i] = Long.parseLong(Children.ask(hosts.get(i), ""));
-            line.append(
-                    " | heap %5.1f MiB, disk %3d MiB".formatted((double) heap[i] / MIB, size(data(i).toFile()) / MIB));
+            line.append(String.format(
+                    Locale.ROOT,
+                    " | heap %5.1f MiB, disk %3d MiB",
+                    (double) heap[i] / MIB,
+                    size(data(i).toFile()) / MIB));
         }
         heaps.add(heap);
         return line.toString();
@@ -122,7 +126,7 @@ public final class Soak {
         }
         for (int i = 0; i < HOSTS; i++) {
             long rise = medianHeap(i, LAST_THIRD) - medianHeap(i, MIDDLE_THIRD);
-            System.out.printf("Host %d: the median heap changed by %+.1f MiB.%n", i, (double) rise / MIB);
+            System.out.printf(Locale.ROOT, "Host %d: the median heap changed by %+.1f MiB.%n", i, (double) rise / MIB);
             require(rise <= MAX_HEAP_RISE_BYTES, "The heap of host " + i + " is rising.");
         }
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +41,10 @@ final class KeyHeap {
 
     private static void measure(ServiceClient service) throws InterruptedException {
         System.out.printf(
-                "Up to %,d keys a second, kept for %d s.%n", BATCH_KEYS * BATCHES_PER_SECOND, KEY_TIME.toSeconds());
+                Locale.ROOT,
+                "Up to %,d keys a second, kept for %d s.%n",
+                BATCH_KEYS * BATCHES_PER_SECOND,
+                KEY_TIME.toSeconds());
         System.out.println("seconds  keys used  live heap of three members");
         long startNanos = System.nanoTime();
         report(startNanos, 0);
@@ -71,6 +75,6 @@ final class KeyHeap {
             MemoryUsage afterCollection = pool.getCollectionUsage(); // null for a pool outside the heap
             bytes += afterCollection == null ? 0 : afterCollection.getUsed();
         }
-        System.out.printf("%7.0f  %,9d  %.1f MiB%n", seconds, keys, bytes / 1_048_576.0);
+        System.out.printf(Locale.ROOT, "%7.0f  %,9d  %.1f MiB%n", seconds, keys, bytes / 1_048_576.0);
     }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -51,7 +52,7 @@ final class Rates {
     private void compare() {
         measure(16, ROUNDS / 3); // warm-up
         measure(256, ROUNDS);
-        System.out.printf("Medians of %d rounds. A ratio compares two turns of the same round.%n", ROUNDS);
+        System.out.printf(Locale.ROOT, "Medians of %d rounds. A ratio compares two turns of the same round.%n", ROUNDS);
         System.out.println("in flight  state machine      commands/s  ratio  quartiles");
         for (int inFlight : List.of(256, 16, 1)) {
             double[][] rates = measure(inFlight, ROUNDS);
@@ -93,6 +94,7 @@ final class Rates {
                 .mapToDouble(i -> rates[i] / baseline[i])
                 .toArray();
         System.out.printf(
+                Locale.ROOT,
                 "%9d  %-17s  %,10.0f  %5.2f  %.2f-%.2f%n",
                 inFlight,
                 subject.name(),

@@ -13,6 +13,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -88,6 +89,7 @@ public final class SqliteBenchmark {
     private static void compare(Callable<?> members, Callable<?> withJournal, Callable<?> withLog) throws Exception {
         rateOf(members, WARM_UP_SECONDS);
         System.out.printf(
+                Locale.ROOT,
                 "Inserts a second from %d threads.%nthree members  plain, default journal  ratio  plain, WAL  ratio%n",
                 CALLERS);
         for (int round = 0; round < ROUNDS; round++) {
@@ -95,8 +97,13 @@ public final class SqliteBenchmark {
             double journal = rateOf(withJournal, TURN_SECONDS);
             double log = rateOf(withLog, TURN_SECONDS);
             System.out.printf(
+                    Locale.ROOT,
                     "%,13.0f  %,22.0f  %5.2f  %,10.0f  %5.2f%n",
-                    replicated, journal, replicated / journal, log, replicated / log);
+                    replicated,
+                    journal,
+                    replicated / journal,
+                    log,
+                    replicated / log);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.pando.service.Store;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -48,6 +49,7 @@ final class SqliteCheckpoint {
         }
         double seconds = (endNanos.join() - startNanos) / 1e9;
         System.out.printf(
+                Locale.ROOT,
                 "A checkpoint of %,d MB on a heap of %d MiB took %.1f s. The longest of %,d commands took %.0f ms (%.2f%%).%n",
                 MEGABYTES,
                 Runtime.getRuntime().maxMemory() >> 20,
@@ -56,7 +58,9 @@ final class SqliteCheckpoint {
                 longestNanos / 1e6,
                 longestNanos / 1e7 / seconds);
         System.out.printf(
+                Locale.ROOT,
                 "The stores held commands for %.0f ms (%.2f%%).%n",
-                HELD_NANOS.get() / 1e6, HELD_NANOS.get() / 1e7 / seconds);
+                HELD_NANOS.get() / 1e6,
+                HELD_NANOS.get() / 1e7 / seconds);
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -67,7 +68,7 @@ public final class Sandbox implements AutoCloseable {
                 "-Djava.io.tmpdir=" + directory));
         command.addAll(launch);
         command.addAll(arguments);
-        Path log = path("%02d-%s-%s.log".formatted(children.size(), build.name(), name));
+        Path log = path(String.format(Locale.ROOT, "%02d-%s-%s.log", children.size(), build.name(), name));
         Child child = new Child("`" + name + "` of build " + build.name(), command, log);
         children.add(child);
         return child;

@@ -2,6 +2,7 @@ package dev.pando.compatibility.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Compares what was acknowledged with what was read back. Both are lists of lines, one for each stored item. */
@@ -24,8 +25,14 @@ public final class Transcripts {
         }
         for (int i = 0; i < Math.max(acknowledged.size(), read.size()); i++) {
             if (!quote(acknowledged, i).equals(quote(read, i))) {
-                return Optional.of("item %d was acknowledged as %s but read as %s (%d acknowledged, %d read)"
-                        .formatted(i + 1, quote(acknowledged, i), quote(read, i), acknowledged.size(), read.size()));
+                return Optional.of(String.format(
+                        Locale.ROOT,
+                        "item %d was acknowledged as %s but read as %s (%d acknowledged, %d read)",
+                        i + 1,
+                        quote(acknowledged, i),
+                        quote(read, i),
+                        acknowledged.size(),
+                        read.size()));
             }
         }
         return Optional.empty();

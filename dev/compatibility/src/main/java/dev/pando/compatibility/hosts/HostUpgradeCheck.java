@@ -7,6 +7,7 @@ import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Upgrades three hosts of a release without fleets, while clients of both builds write.
@@ -60,7 +61,12 @@ public final class HostUpgradeCheck implements Check {
         hosts.restoreAndCompare(current, releasedBackup);
         hosts.expectOneClusterForEachGroup(release);
         return new Result(
-                "%d acknowledged writes, from protocol level %d to %d".formatted(writes, level, hosts.protocolLevel()),
+                String.format(
+                        Locale.ROOT,
+                        "%d acknowledged writes, from protocol level %d to %d",
+                        writes,
+                        level,
+                        hosts.protocolLevel()),
                 List.of());
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -132,13 +133,14 @@ public final class FleetData {
             lines.add("host %s in %s, drained %b".formatted(host.address(), host.zone(), host.isDrained()));
         }
         for (Fleet.Operation operation : operations) {
-            lines.add("operation %d: %s %s, %s after %d steps"
-                    .formatted(
-                            operation.id(),
-                            operation.kind(),
-                            operation.subject(),
-                            operation.state(),
-                            operation.completed()));
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "operation %d: %s %s, %s after %d steps",
+                    operation.id(),
+                    operation.kind(),
+                    operation.subject(),
+                    operation.state(),
+                    operation.completed()));
         }
         listing.groups().forEach(group -> lines.add(describe(client, group)));
         return lines;

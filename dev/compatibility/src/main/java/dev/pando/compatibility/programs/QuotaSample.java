@@ -11,6 +11,7 @@ import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntConsumer;
 
 /**
@@ -98,8 +99,14 @@ final class QuotaSample implements RecipeSample {
     private static String measure(String name, Quota quota, IntConsumer writeAndUndo) {
         Usage usage = quota.usage();
         int largestSize = largestAdmitted(writeAndUndo);
-        return "%s: %d of %d bytes, default %b, admits a size of %d"
-                .formatted(name, usage.bytes(), usage.quotaBytes(), usage.isDefaultQuota(), largestSize);
+        return String.format(
+                Locale.ROOT,
+                "%s: %d of %d bytes, default %b, admits a size of %d",
+                name,
+                usage.bytes(),
+                usage.quotaBytes(),
+                usage.isDefaultQuota(),
+                largestSize);
     }
 
     /** Finds the largest write that the quota admits, by binary search. */

@@ -10,6 +10,7 @@ import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,8 +50,11 @@ public final class LockUpgradeCheck implements Check {
             }
         }
         return new Result(
-                "%d locks passed on after %d acknowledged writes"
-                        .formatted(contests.size(), cluster.acknowledgedWrites()),
+                String.format(
+                        Locale.ROOT,
+                        "%d locks passed on after %d acknowledged writes",
+                        contests.size(),
+                        cluster.acknowledgedWrites()),
                 problems);
     }
 

@@ -9,6 +9,7 @@ import dev.pando.compatibility.programs.Load;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Upgrades a {@link TlsCluster} that enforces an access policy, and rolls one member back. The client {@code other} may
@@ -51,8 +52,12 @@ public final class PolicyUpgradeCheck implements Check {
         int write = cluster.runAsOther(client, via, "put", "--map", Load.MAP_NAME, "other", "value");
         if (read != 0 || write != TlsCluster.EXIT_ACCESS_DENIED) {
             throw new IOException(via.process()
-                    .describe("let a read-only client of build %s exit with %d for a read and %d for a write"
-                            .formatted(client.name(), read, write)));
+                    .describe(String.format(
+                            Locale.ROOT,
+                            "let a read-only client of build %s exit with %d for a read and %d for a write",
+                            client.name(),
+                            read,
+                            write)));
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Upgrades a cluster of the release member by member under load, with the protocol level held, rolls it back, and then
@@ -47,8 +48,12 @@ public final class UpgradeCheck implements Check {
             cluster.expectNoRollback();
         }
         return new Result(
-                "%d acknowledged writes, from protocol level %d to %d"
-                        .formatted(cluster.acknowledgedWrites(), level, upgradedLevel),
+                String.format(
+                        Locale.ROOT,
+                        "%d acknowledged writes, from protocol level %d to %d",
+                        cluster.acknowledgedWrites(),
+                        level,
+                        upgradedLevel),
                 problems);
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +42,12 @@ final class AllCommand implements Callable<Integer> {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             System.err.printf(
-                    "%tT [%d/%d] %s%n", LocalTime.now(ZoneId.systemDefault()), i + 1, steps.size(), step.id());
+                    Locale.ROOT,
+                    "%tT [%d/%d] %s%n",
+                    LocalTime.now(ZoneId.systemDefault()),
+                    i + 1,
+                    steps.size(),
+                    step.id());
             file.record(step, runner.run(step));
             if (!file.isDone(step)) {
                 System.err.println("The step failed. Repeat this command afterwards to retry it.");

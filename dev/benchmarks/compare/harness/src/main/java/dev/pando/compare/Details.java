@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -64,7 +65,7 @@ final class Details {
     }
 
     private static String sortable(JsonNode node) {
-        return node.isIntegralNumber() ? "%020d".formatted(node.asLong()) : node.asText();
+        return node.isIntegralNumber() ? String.format(Locale.ROOT, "%020d", node.asLong()) : node.asText();
     }
 
     private static String cell(Results group, String field) {

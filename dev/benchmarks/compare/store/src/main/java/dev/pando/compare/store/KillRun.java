@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -136,8 +137,12 @@ final class KillRun {
             }
         }
         System.out.printf(
+                Locale.ROOT,
                 "%d kills, %d joins, %,d increments, %s lost results: exact on all members%n",
-                kills, joins, Arrays.stream(expected).sum(), lostResults);
+                kills,
+                joins,
+                Arrays.stream(expected).sum(),
+                lostResults);
         permits.release(IN_FLIGHT);
     }
 

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 
 /** Measures three members with a RocksDB store, each in its own JVM. See {@code dev/benchmarks/on-disk}. */
@@ -71,6 +72,7 @@ final class StoreBenchmark implements AutoCloseable {
         long byRocks = leader.writtenBytes(rocks);
         callAll("snapshot");
         System.out.printf(
+                Locale.ROOT,
                 "Snapshot after changing 1%%: Pando wrote %,d bytes, RocksDB %,d; disk use %.3f times%n",
                 leader.writtenBytes(rocks.negate()) - byPando,
                 leader.writtenBytes(rocks) - byRocks,
@@ -89,8 +91,11 @@ final class StoreBenchmark implements AutoCloseable {
         System.out.println("Pando, puts/s: " + leader.receive());
         awaitIdle();
         System.out.printf(
+                Locale.ROOT,
                 "Disk use under load: mean %.2f times, peak %.2f; afterwards %.2f%n",
-                ratios.getAverage(), ratios.getMax(), Directories.diskRatio(directory(0)));
+                ratios.getAverage(),
+                ratios.getMax(),
+                Directories.diskRatio(directory(0)));
     }
 
     private void restartAndJoin() throws Exception {
@@ -108,7 +113,8 @@ final class StoreBenchmark implements AutoCloseable {
         long startNanos = System.nanoTime();
         Child member = start(number);
         member.call("read");
-        System.out.printf("%s until a linearizable read: %.2f s%n", label, (System.nanoTime() - startNanos) / 1e9);
+        System.out.printf(
+                Locale.ROOT, "%s until a linearizable read: %.2f s%n", label, (System.nanoTime() - startNanos) / 1e9);
         return member;
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -137,6 +138,6 @@ final class WitnessRun {
     }
 
     private void report(String step) {
-        System.out.printf("%6.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, step);
+        System.out.printf(Locale.ROOT, "%6.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, step);
     }
 }
