@@ -45,6 +45,7 @@ has_tool() {
     chromium) has_command chromium chromium chromium-browser google-chrome ;;
     jdk25) has_jdk25 ;;
     history) [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == false ]] ;;
+    locales) [[ -f /usr/share/i18n/locales/tr_TR ]] || has_command locales locale-gen ;;
     mvn) has_command maven mvn ;;
     systemd-analyze) has_command systemd systemd-analyze ;;
     namespaces) has_namespaces ;;
