@@ -14,7 +14,7 @@ import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
-import dev.pando.runtime.statemachine.DatabaseImport;
+import dev.pando.runtime.statemachine.offline.DatabaseImport;
 import dev.pando.status.Attributes;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;

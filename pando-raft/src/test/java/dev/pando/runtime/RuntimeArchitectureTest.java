@@ -29,6 +29,19 @@ final class RuntimeArchitectureTest {
     /** Each package, in layer order, with the packages that it may use. */
     private static final Map<String, List<String>> MAY_USE = new LinkedHashMap<>();
 
+    /** The parts of the layer {@code statemachine}. Each may use only those before it. */
+    private static final List<String> STATE_MACHINE_PACKAGES = List.of(
+            "statemachine.instance",
+            "statemachine.halt",
+            "statemachine.lifecycle",
+            "statemachine.result",
+            "statemachine.snapshot",
+            "statemachine.remedy",
+            "statemachine.query",
+            "statemachine",
+            "statemachine.cleanup",
+            "statemachine.offline");
+
     static {
         usesAllAbove("internal");
         usesAllAbove("env");
@@ -89,7 +102,26 @@ final class RuntimeArchitectureTest {
         assertThat(violations).isEmpty();
     }
 
+    @Test
+    void eachStateMachinePackageUsesOnlyThoseBeforeIt() {
+        List<String> violations = CLASSES.stream()
+                .filter(origin -> layer(origin).equals("statemachine"))
+                .flatMap(origin -> origin.getDirectDependenciesFromSelf().stream())
+                .filter(dependency -> position(dependency.getTargetClass()) > position(dependency.getOriginClass()))
+                .map(Dependency::getDescription)
+                .toList();
+        assertThat(violations).isEmpty();
+    }
+
+    /** Returns the index of a type's package in {@link #STATE_MACHINE_PACKAGES}, or -1. */
+    private static int position(JavaClass type) {
+        return STATE_MACHINE_PACKAGES.indexOf(type.getPackageName().replace(RUNTIME, ""));
+    }
+
     private static String layer(JavaClass type) {
+        if (position(type) >= 0) {
+            return "statemachine";
+        }
         String name = type.getPackageName();
         return name.startsWith(INTERNAL) ? "internal" : name.replace(RUNTIME, "");
     }

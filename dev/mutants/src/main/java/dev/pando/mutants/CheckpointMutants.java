@@ -41,19 +41,19 @@ final class CheckpointMutants {
             Mutant.of(
                     "checkpoint-covers-a-corrupt-file",
                     "A member takes a snapshot of a state that was read from a corrupt file.",
-                    RAFT.edit("runtime/statemachine/SnapshotJob", "machines.checkFilesAreIntact();", "")),
+                    RAFT.edit("runtime/statemachine/snapshot/SnapshotJob", "machines.checkFilesAreIntact();", "")),
             Mutant.of(
                     "checkpoint-repair-keeps-the-instance",
                     "A state machine goes on reading a corrupt file after its repair.",
-                    RAFT.edit("runtime/statemachine/HostedMachines", "discardIfFilesWereRepaired();", "")),
+                    RAFT.edit("runtime/statemachine/lifecycle/HostedMachines", "discardIfFilesWereRepaired();", "")),
             Mutant.of(
                     "checkpoint-of-undeclared-files-is-use",
                     "The checkpoint of a store without commands keeps its state machine from being unregistered.",
-                    RAFT.edit("runtime/statemachine/CheckpointHeader", "in.read() == UNUSED", "false")),
+                    RAFT.edit("runtime/statemachine/instance/CheckpointHeader", "in.read() == UNUSED", "false")),
             Mutant.of(
                     "checkpoint-with-commands-is-ignored",
                     "A member that does not run a store ignores its checkpoint, which holds commands.",
-                    RAFT.edit("runtime/statemachine/SnapshotJob", "!machines.used().contains(machine.id())", "true")),
+                    RAFT.edit("runtime/statemachine/snapshot/SnapshotJob", "!machines.used().contains(machine.id())", "true")),
             Mutant.of(
                     "checkpoint-origins-beyond-a-report-are-unchecked",
                     "A follower serves the stores whose origins did not fit into the leader's report.",
@@ -69,7 +69,7 @@ final class CheckpointMutants {
                     "checkpoint-outlives-its-state-machine",
                     "A state machine is closed while its checkpoint runs.",
                     RAFT.edit(
-                            "runtime/statemachine/MachineLifecycle",
+                            "runtime/statemachine/lifecycle/MachineLifecycle",
                             "usesOf(machine).toList().forEach(MachineUse::cancel);",
                             "")));
 }

@@ -27,7 +27,7 @@ final class ContainmentMutants {
                     "halt-stops-all-machines",
                     "One state machine's halt applies to all of them.",
                     RAFT.edit(
-                            "runtime/statemachine/HaltController",
+                            "runtime/statemachine/halt/HaltController",
                             "if (current.get(i).machine() == machine) {",
                             "if (machine != 0) {")),
             Mutant.of(
@@ -49,7 +49,7 @@ final class ContainmentMutants {
                     "deadline-fires-early",
                     "A state machine is told of a deadline that is not due.",
                     RAFT.edit(
-                            "runtime/statemachine/HostedMachine",
+                            "runtime/statemachine/instance/HostedMachine",
                             "mayBeDue && dueMs(context.index(), context::activeVersion) <= context.timeMs();",
                             "dueMs(context.index(), context::activeVersion) - 1_000 <= context.timeMs();")),
             Mutant.of(
@@ -63,11 +63,11 @@ final class ContainmentMutants {
                     "error-in-snapshot-stops-member",
                     "An Error in a state machine's snapshot method stops the member.",
                     RAFT.edit(
-                            "runtime/statemachine/SnapshotScheduler",
+                            "runtime/statemachine/snapshot/SnapshotScheduler",
                             "} catch (Exception | Error e) {",
                             "} catch (Exception e) {"),
                     RAFT.edit(
-                            "runtime/statemachine/SnapshotJob",
+                            "runtime/statemachine/snapshot/SnapshotJob",
                             "| Error e) {\nfailure = e;\n}\nreturn",
                             "e) { failure = e; } return")),
             Mutant.of(

@@ -28,7 +28,7 @@ final class DivergenceMutants {
                             "alarm-copied-snapshot-ends-halt",
                             "An outvoted member serves again after a copied snapshot and a restart,"
                                     + " without an operator.",
-                            RAFT.edit("runtime/statemachine/MachineLoader", " || identity.isOutvoted(id)", ""))
+                            RAFT.edit("runtime/statemachine/lifecycle/MachineLoader", " || identity.isOutvoted(id)", ""))
                     .simulatedIn(SimulationMode.FAULTY_APPS),
             Mutant.of(
                             "alarm-is-not-stored",
@@ -70,7 +70,7 @@ final class DivergenceMutants {
             Mutant.of(
                     "alarm-outlasts-replacement-in-a-replay",
                     "A replacement that begins during a replay succeeds, but the alarm stays.",
-                    RAFT.edit("runtime/statemachine/DivergenceHalts", "minReplacedIndex = minIndex;", "")),
+                    RAFT.edit("runtime/statemachine/remedy/DivergenceHalts", "minReplacedIndex = minIndex;", "")),
             Mutant.of(
                     "alarm-replacement-copies-disputed-leader",
                     "An outvoted member copies the state of a leader that may be wrong too.",

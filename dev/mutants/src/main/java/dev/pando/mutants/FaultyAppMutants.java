@@ -13,7 +13,7 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-used-instance-replays",
                     "The log is replayed into an instance that the factory has returned before.",
-                    RAFT.edit("runtime/statemachine/HostedMachines", "if (machine.needsReset()) {", "if (false) {")),
+                    RAFT.edit("runtime/statemachine/lifecycle/HostedMachines", "if (machine.needsReset()) {", "if (false) {")),
             mutant(
                     "faulty-divergence-is-forgotten",
                     "A diverged member serves its wrong state after a restart.",
@@ -24,7 +24,7 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-deadline-blames-a-command",
                     "A failing deadline offers a skip, which drops a sound command.",
-                    RAFT.edit("runtime/statemachine/Halt", "if (machine.hasDeadlineFailed()) {", "if (false) {")),
+                    RAFT.edit("runtime/statemachine/halt/Halt", "if (machine.hasDeadlineFailed()) {", "if (false) {")),
             mutant(
                     "faulty-skip-ignores-followers",
                     "A skip undoes a command that a responsive follower has applied.",

@@ -49,12 +49,12 @@ final class HealthMutants {
             Mutant.of(
                     "health-skip-is-not-undone",
                     "A corrected member keeps the effect of a skipped command.",
-                    RAFT.edit("runtime/statemachine/SkipApplier", "machines.discard(id);", "")),
+                    RAFT.edit("runtime/statemachine/remedy/SkipApplier", "machines.discard(id);", "")),
             Mutant.of(
                     "health-replay-takes-snapshots",
                     "A snapshot keeps a command that a later entry skips.",
                     RAFT.edit(
-                            "runtime/statemachine/SnapshotScheduler",
+                            "runtime/statemachine/snapshot/SnapshotScheduler",
                             "!isRequested && isReplaying.getAsBoolean()",
                             "false")),
             Mutant.of(

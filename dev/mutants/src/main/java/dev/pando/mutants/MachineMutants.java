@@ -13,7 +13,7 @@ final class MachineMutants {
                     "s18-machines-begin-empty",
                     "State machines skip restoring their snapshot.",
                     RAFT.edit(
-                            "runtime/statemachine/MachineLoader",
+                            "runtime/statemachine/lifecycle/MachineLoader",
                             "machine.restore(content, checkpoint);",
                             "content.skip(0);")),
             Mutant.of(
@@ -26,7 +26,7 @@ final class MachineMutants {
             Mutant.of(
                     "s19-read-before-apply",
                     "A read is served once its index is committed, even if it is not applied locally.",
-                    RAFT.edit("runtime/statemachine/MachineReader", "(index, task, this", "(0, task, this")),
+                    RAFT.edit("runtime/statemachine/query/MachineReader", "(index, task, this", "(0, task, this")),
             Mutant.of(
                     "s19-read-does-not-ask-the-leader",
                     "A linearizable read is served from local state.",
@@ -53,9 +53,9 @@ final class MachineMutants {
             Mutant.of(
                     "s26-machines-snapshot-has-later-sessions",
                     "A snapshot's session table keeps changing while the snapshot is written.",
-                    RAFT.edit("runtime/statemachine/SnapshotJob", "state.sessions().copy();", "state.sessions();")),
+                    RAFT.edit("runtime/statemachine/snapshot/SnapshotJob", "state.sessions().copy();", "state.sessions();")),
             Mutant.of(
                     "s26-results-are-not-in-the-snapshot",
                     "A command that is retried after a snapshot gets no result.",
-                    RAFT.edit("runtime/statemachine/SnapshotJob", "machines.results().all();", "new ArrayList<>();")));
+                    RAFT.edit("runtime/statemachine/snapshot/SnapshotJob", "machines.results().all();", "new ArrayList<>();")));
 }

@@ -13,13 +13,13 @@ final class SlowApplicationMutants {
                     "store-query-is-interrupted",
                     "An abandoned query is interrupted although its store allows no interrupts.",
                     RAFT.edit(
-                            "runtime/statemachine/RunningQueries",
+                            "runtime/statemachine/query/RunningQueries",
                             "isInterruptDue && query.mayInterrupt",
                             "isInterruptDue")),
             Mutant.of(
                     "store-read-is-interrupted",
                     "An abandoned concurrent read is interrupted although its state machine has a directory.",
-                    RAFT.edit("runtime/statemachine/HostedMachine", ".orElse(store == null);", ".orElse(true);")),
+                    RAFT.edit("runtime/statemachine/instance/HostedMachine", ".orElse(store == null);", ".orElse(true);")),
             Mutant.of(
                     "cancel-action-outlives-its-query",
                     "An action runs after its query has returned, and may cancel a command's statement.",

@@ -7,7 +7,7 @@ import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.snapshot.SnapshotCodec;
-import dev.pando.runtime.statemachine.CheckpointHeader;
+import dev.pando.runtime.statemachine.instance.CheckpointHeader;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.storage.snapshot.FileSnapshotStore;

@@ -4,7 +4,7 @@ import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.env.Environment;
-import dev.pando.runtime.statemachine.ClientResultRoute;
+import dev.pando.runtime.statemachine.result.ClientResultRoute;
 import dev.pando.transport.Packet;
 import java.util.List;
 

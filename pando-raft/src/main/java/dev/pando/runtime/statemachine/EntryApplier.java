@@ -9,6 +9,15 @@ import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
+import dev.pando.runtime.statemachine.halt.Halt;
+import dev.pando.runtime.statemachine.halt.HaltController;
+import dev.pando.runtime.statemachine.halt.SkipRegistry;
+import dev.pando.runtime.statemachine.instance.HostedMachine;
+import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
+import dev.pando.runtime.statemachine.remedy.SkipApplier;
+import dev.pando.runtime.statemachine.result.ClientResultSender;
+import dev.pando.runtime.statemachine.result.ResultWaiters;
+import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * told of the halt; the other state machines continue. When the halt ends, the state machine replays the entries that
  * it has missed. New entries wait for a replay, so a skip request always finds each state machine at its halt.
  */
-final class EntryApplier {
-    static final CommandOutcome<String> SKIPPED =
+public final class EntryApplier {
+    public static final CommandOutcome<String> SKIPPED =
             new CommandOutcome<>(null, "This command was skipped by an operator.");
 
-    static final CommandOutcome<String> SKIP_DONE = new CommandOutcome<>("skipped", null);
+    public static final CommandOutcome<String> SKIP_DONE = new CommandOutcome<>("skipped", null);
 
     private final SkipApplier skips;
     private final HostedMachines machines;

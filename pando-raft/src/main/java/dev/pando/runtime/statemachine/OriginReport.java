@@ -1,5 +1,7 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.runtime.statemachine.instance.HostedMachine;
+import dev.pando.runtime.statemachine.instance.Origin;
 import dev.pando.status.PeerReport;
 import java.util.HashMap;
 import java.util.Map;

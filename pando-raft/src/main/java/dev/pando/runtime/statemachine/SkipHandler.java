@@ -16,6 +16,8 @@ import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.health.SkipCheck;
+import dev.pando.runtime.statemachine.halt.Halt;
+import dev.pando.runtime.statemachine.halt.SkipRegistry;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
 import java.util.List;

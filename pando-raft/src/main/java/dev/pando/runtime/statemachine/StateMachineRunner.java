@@ -25,6 +25,23 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.PressureCompaction;
+import dev.pando.runtime.statemachine.halt.AppliedHistory;
+import dev.pando.runtime.statemachine.halt.Halt;
+import dev.pando.runtime.statemachine.halt.HaltController;
+import dev.pando.runtime.statemachine.instance.HostedMachine;
+import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
+import dev.pando.runtime.statemachine.query.MachineReader;
+import dev.pando.runtime.statemachine.remedy.DivergenceHalts;
+import dev.pando.runtime.statemachine.remedy.SkipApplier;
+import dev.pando.runtime.statemachine.remedy.SkipTargets;
+import dev.pando.runtime.statemachine.remedy.StoreRepair;
+import dev.pando.runtime.statemachine.result.AppliedIndexWaiters;
+import dev.pando.runtime.statemachine.result.ClientResultRoute;
+import dev.pando.runtime.statemachine.result.ClientResultSender;
+import dev.pando.runtime.statemachine.result.RestartBarrier;
+import dev.pando.runtime.statemachine.result.ResultWaiters;
+import dev.pando.runtime.statemachine.snapshot.SnapshotCopier;
+import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -109,7 +126,7 @@ public final class StateMachineRunner
         }
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
         this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
-        this.reader = new MachineReader(resources, node.commitIndex(), machines, halts, indexWaiters, initialFiles);
+        this.reader = new MachineReader(resources, node.commitIndex(), machines, halts, indexWaiters, initialFiles::holdsReads);
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);

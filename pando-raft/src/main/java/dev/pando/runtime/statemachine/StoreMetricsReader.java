@@ -2,6 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.FileStateMachine;
 import dev.pando.StoreMetrics;
+import dev.pando.runtime.statemachine.instance.HostedMachine;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,8 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.statemachine.instance.HostedMachine;
+import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-/** Runs the application's state machines. */
+/** Applies committed entries to the application's state machines. Start with {@code StateMachineRunner}. */
 @NullMarked
 package dev.pando.runtime.statemachine;
 

@@ -1,8 +1,0 @@
-package dev.pando.runtime.statemachine;
-
-import dev.pando.transport.Packet;
-
-/** Sends the results of commands to the remote client that owns a session. Called on the node's event loop. */
-public interface ClientResultRoute {
-    void toClient(long session, Packet results);
-}

@@ -1,0 +1,194 @@
+package dev.pando.runtime.statemachine.halt;
+
+import dev.pando.CorruptStoreException;
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.StateMachine;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.Failures;
+import dev.pando.internal.call.MachineCall;
+import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.format.RejectionMarks;
+import dev.pando.internal.format.Remedy;
+import dev.pando.runtime.statemachine.instance.HostedMachine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why one state machine applies no more entries on this member.
+ *
+ * @param machine the state machine's id
+ * @param name its name; empty if this member does not know it
+ * @param index the first entry that it has not applied, or the index at which its state is missing or wrong
+ * @param cause the exception from the application's code, if there is one
+ * @param deadlineMs the deadline that failed, if that is the reason
+ */
+public record Halt(
+        int machine,
+        String name,
+        long index,
+        Reason reason,
+        String message,
+        @Nullable Throwable cause,
+        long deadlineMs) {
+    /** The part of the message that is cached with each command that waits for the halt to end. */
+    private static final int MAX_CACHED_CHARS = 650;
+
+    /** Ends the message of {@link Reason#REPLACING}. A leader of an older version takes no snapshot on request. */
+    public static final String REPAIR = "The member replaces its state with a snapshot from a healthy leader."
+            + " If it stays halted, "
+            + RejectionMarks.WRONG_SNAPSHOT + " after a further command, or replace the member.";
+
+    /** Keeps the caller of a command that the state machine has passed over from submitting a duplicate. */
+    private static final String COMMITTED =
+            " A command that fails with this error is committed, and takes effect when the"
+                    + " halt ends unless an operator drops it, so do not submit it again.";
+
+    public enum Reason {
+        /** The state machine could not apply the entry, or is not registered. */
+        ENTRY,
+        /** The state machine could not handle a deadline that was due at the entry. */
+        DEADLINE,
+        /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
+        RAW_ENTRY,
+        /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
+        NO_STATE,
+        /** The state machine's store is corrupt, and {@code StoreRepair} will rebuild it. */
+        CORRUPT,
+        /** The state machine's results differ from those of the voters. Only an operator ends this halt. */
+        DIVERGED,
+        /** The state is being replaced by the leader's, because an operator or the cluster has decided so. */
+        REPLACING,
+        /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
+        LATE_SKIP
+    }
+
+    public Halt(int machine, String name, long index, Reason reason, String message, @Nullable Throwable cause) {
+        this(machine, name, index, reason, message, cause, StateMachine.NO_DEADLINE);
+    }
+
+    /** Returns the halt of a state machine that has just thrown at an entry. */
+    public static Halt afterFailure(HostedMachine<?, ?> machine, long index, Throwable cause) {
+        CorruptStoreException corruption = machine.corruption();
+        if (corruption != null) {
+            return corrupt(machine.type(), index, corruption);
+        }
+        Reason reason = Reason.ENTRY;
+        String task = "apply entry ";
+        if (machine.hasDeadlineFailed()) {
+            reason = Reason.DEADLINE;
+            task = "handle its deadline at entry ";
+        } else if (machine.lastCall() == MachineCall.END_BATCH) {
+            reason = Reason.NO_STATE;
+            task = "store the commands that precede entry ";
+        }
+        String name = machine.type().name();
+        String advice = reason == Reason.NO_STATE ? "" : COMMITTED;
+        String message = "State machine " + name + " failed to " + task + index
+                + ", and is halted before it on this member." + advice + " Cause: " + machine.lastCall()
+                + " threw " + cause;
+        return new Halt(machine.id(), name, index, reason, message, cause, machine.deadlineMs());
+    }
+
+    public static Halt corrupt(MachineType<?, ?> type, long index, CorruptStoreException cause) {
+        String message = "State machine " + type.name() + " is halted on this member, because its store is corrupt: "
+                + Failures.sentence(Failures.messageOf(cause))
+                + " The member rebuilds the store by itself, and no command is lost. Check the member's disk.";
+        return new Halt(type.id(), type.name(), Math.max(1, index), Reason.CORRUPT, message, cause);
+    }
+
+    /** @param finding a sentence that says how the divergence has shown */
+    public static Halt diverged(int machine, String name, long index, MemberId self, String finding) {
+        String message = "State machine " + name + " has diverged, and is halted on this member. " + finding
+                + " Roll back or fix this member's release, and then replace its state with replaceState()"
+                + " (pando replace-state " + self.brief() + ").";
+        return new Halt(machine, name, index, Reason.DIVERGED, message, null);
+    }
+
+    /** Returns a new exception, so that each caller can add its own stack trace. */
+    public MachineHaltedException exception() {
+        return exceptionWith(message);
+    }
+
+    /** Like {@link #exception}, for a committed command that waits for this halt to end. */
+    public MachineHaltedException commandException() {
+        return exceptionWith(forCommand(message));
+    }
+
+    private MachineHaltedException exceptionWith(String text) {
+        return cause == null ? new MachineHaltedException(text, index) : new MachineHaltedException(text, index, cause);
+    }
+
+    /** Returns the outcome of the commands that wait for this halt to end. */
+    public byte[] encodedCommandOutcome() {
+        return CommandOutcome.encodeHalted(index, forCommand(cachedMessage()));
+    }
+
+    /** Returns the outcome that replaces a cached result, which may be that of another state machine. */
+    public byte[] encodedOutcome() {
+        return CommandOutcome.encodeHalted(index, RejectionMarks.RESULT_WITHHELD + cachedMessage());
+    }
+
+    private String forCommand(String text) {
+        boolean hasAdvice = isFailureAtEntry() && cause != null; // see afterFailure()
+        return hasAdvice ? text : Failures.sentence(text) + COMMITTED;
+    }
+
+    private String cachedMessage() {
+        return message.substring(0, Math.min(message.length(), MAX_CACHED_CHARS));
+    }
+
+    /** Returns whether the state machine can serve a read that must see this index. */
+    public boolean allowsReadAt(long readIndex) {
+        return readIndex < stopIndex();
+    }
+
+    /** Returns the first index that the state machine must not apply; 0 if it has no usable state. */
+    public long stopIndex() {
+        return reason == Reason.NO_STATE || reason == Reason.CORRUPT || awaitsSnapshot() ? 0 : index;
+    }
+
+    /** Returns the lowest index of a snapshot that ends the halt. The member may have a wrong one at the halt. */
+    long minSnapshotIndex() {
+        return isWrongAtIndex() ? index + 1 : index;
+    }
+
+    /** Returns whether the state is wrong, so that a copy of another member's snapshot must replace it. */
+    public boolean awaitsSnapshot() {
+        return reason == Reason.LATE_SKIP || isWrongAtIndex();
+    }
+
+    /** Returns whether the member replaces the wrong state without waiting for an operator. */
+    boolean isRepairDue() {
+        return awaitsSnapshot() && reason != Reason.DIVERGED;
+    }
+
+    /** Returns whether a snapshot ends the halt. After a divergence, a copied snapshot only compacts the log. */
+    public boolean isEndedBy(long snapshotIndex) {
+        return reason != Reason.DIVERGED && minSnapshotIndex() <= snapshotIndex;
+    }
+
+    /** Returns whether the state is wrong up to and including the halt's index. */
+    private boolean isWrongAtIndex() {
+        return reason == Reason.DIVERGED || reason == Reason.REPLACING;
+    }
+
+    public Remedy remedy() {
+        return switch (reason) {
+            case ENTRY, RAW_ENTRY -> Remedy.SKIP;
+            case DEADLINE -> Remedy.POSTPONE_DEADLINE;
+            case DIVERGED -> Remedy.REPLACE_STATE;
+            case REPLACING, CORRUPT -> Remedy.AWAIT_SNAPSHOT;
+            case LATE_SKIP -> Remedy.AWAIT_SNAPSHOT_OR_SKIP;
+            case NO_STATE -> Remedy.RESTART;
+        };
+    }
+
+    public boolean isFailureAtEntry() {
+        return reason == Reason.ENTRY || reason == Reason.DEADLINE;
+    }
+
+    /** Returns whether a committed request for the entry ends the halt. Older versions also skipped at a deadline. */
+    public boolean endsOnRequest() {
+        return isFailureAtEntry() || reason == Reason.RAW_ENTRY || reason == Reason.LATE_SKIP;
+    }
+}

@@ -1,0 +1,534 @@
+package dev.pando.runtime.statemachine.instance;
+
+import dev.pando.ClosedException;
+import dev.pando.CommandRejectedException;
+import dev.pando.CorruptStoreException;
+import dev.pando.FileStateMachine;
+import dev.pando.MachineType;
+import dev.pando.NotDoneException;
+import dev.pando.Queryable;
+import dev.pando.RegisteredMachine;
+import dev.pando.StateMachine;
+import dev.pando.Usage;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.internal.Failures;
+import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
+import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.evolution.CatalogHistory;
+import dev.pando.internal.evolution.EncodedResult;
+import dev.pando.internal.evolution.ResultFormat;
+import dev.pando.internal.loop.Async;
+import dev.pando.runtime.divergence.ResultChecksums;
+import dev.pando.storage.snapshot.LocalFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Wraps an application's state machine with its codecs and command context. Runs on the state machine loop. */
+public final class HostedMachine<C, R> {
+    private final MachineType<C, R> type;
+    private final ResultFormat<R> format;
+    private final int id;
+    private final StateMachine<C, R> machine;
+    private final @Nullable StoreContext store;
+    private final CallTracker calls;
+    private final EntryContext context = new EntryContext();
+    private final InstanceRecord record;
+    private final boolean mayInterruptQueries;
+    private ResultChecksums checksums;
+    private @Nullable PostponedDeadlines postponed;
+
+    /** Whether the last entry made the deadline due. */
+    private boolean wasDeadlineDue;
+
+    /** Whether the instance has state from an earlier use, which {@link #restore} has not replaced yet. */
+    private boolean needsReset;
+
+    /** The outcome of the last command. It is reused when consecutive commands return the same object. */
+    private @Nullable CommandOutcome<R> last;
+
+    /** The state machine's next deadline, as of its last change. Read by any thread. */
+    private volatile long deadlineMs = StateMachine.NO_DEADLINE;
+
+    /** The version whose activation makes a deadline due, as of the last change. Read by any thread. */
+    private volatile OptionalInt migration = OptionalInt.empty();
+
+    /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
+    private boolean hasState;
+
+    /** Read by any thread, like {@link #origin}. */
+    private volatile boolean isRestored;
+
+    private volatile Origin origin = Origin.UNKNOWN;
+
+    /** The number of calls that may have changed the state. */
+    private long changes;
+
+    /** Read by any thread. */
+    private volatile Optional<Usage> usage = Optional.empty();
+
+    private volatile Optional<String> writeStall = Optional.empty();
+
+    /** The value of {@link #changes} at the end of the last batch. */
+    private long batchedChanges;
+
+    private @Nullable Throwable batchFailure;
+
+    private HostedMachine(
+            MachineType<C, R> type, StateMachine<C, R> machine, @Nullable StoreContext store, CallTracker calls) {
+        this.calls = calls;
+        this.store = store;
+        this.type = type;
+        this.id = type.id();
+        this.machine = machine;
+        this.record = InstanceRecord.of(machine);
+        this.needsReset = record.isUsed();
+        this.format = new ResultFormat<>(type);
+        this.checksums = new ResultChecksums(type.name(), format);
+        this.mayInterruptQueries = callOptional(MachineCall.MAY_INTERRUPT_QUERIES, machine::mayInterruptQueries)
+                .orElse(store == null);
+    }
+
+    /** @param context null unless the state machine is registered with a directory */
+    @SuppressWarnings("unchecked") // a registered factory has the types of its state machine
+    public static <C, R> HostedMachine<C, R> create(
+            RegisteredMachine<C, R> spec, @Nullable StoreContext context, CallTracker calls) {
+        StateMachine<C, R> machine = calls.call(
+                spec.type().name(),
+                MachineCall.FACTORY,
+                () -> Failures.callApplication(() -> context == null
+                        ? spec.factory().get()
+                        : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context)));
+        if (context != null) {
+            context.forgetCheckpoint();
+        }
+        Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
+        HostedMachine<C, R> hosted = new HostedMachine<>(spec.type(), machine, context, calls);
+        try {
+            if (context == null && machine instanceof FileStateMachine) {
+                throw new IllegalArgumentException(
+                        "State " + spec.type()
+                                + " is a FileStateMachine. Register it with machineInDirectory(), and keep its files in the directory that the factory receives.");
+            }
+            if (!hosted.needsReset) {
+                hosted.refreshDeadline();
+            }
+            return hosted;
+        } catch (RuntimeException | Error e) {
+            hosted.closeAfter(e);
+            throw e;
+        }
+    }
+
+    /** Closes an instance that cannot be put into service. */
+    public void closeAfter(Throwable failure) {
+        try {
+            close();
+        } catch (Exception | Error another) {
+            Failures.report(another, failure::addSuppressed);
+        }
+    }
+
+    /** Calls the application's code on behalf of this state machine. Calls do not nest. */
+    public <T extends @Nullable Object, E extends Exception> T call(MachineCall call, CallTracker.Code<T, E> code) throws E {
+        try {
+            T result = calls.call(type.name(), call, code);
+            checkStore();
+            return result;
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(explain(thrown));
+        }
+    }
+
+    /** Like {@link #call}, without a result. */
+    public <E extends Exception> void run(MachineCall call, CallTracker.Action<E> action) throws E {
+        call(call, () -> {
+            action.run();
+            return true;
+        });
+    }
+
+    /** Returns the corruption that the store has found, or null. Called by any thread, like the next two methods. */
+    public @Nullable CorruptStoreException corruption() {
+        return store == null ? null : store.corruption();
+    }
+
+    /** Keeps a result from being used if the state machine may have computed it from corrupt data. */
+    void checkStore() {
+        CorruptStoreException corruption = corruption();
+        if (corruption != null) {
+            throw corruption;
+        }
+    }
+
+    /** See {@link StoreContext#explain}. */
+    Throwable explain(Throwable failure) {
+        return store == null ? failure : store.explain(failure);
+    }
+
+    /** Calls a hook on which no result depends, so that any failure counts as an empty result. */
+    public <T> Optional<T> callOptional(MachineCall call, CallTracker.Code<Optional<T>, RuntimeException> hook) {
+        try {
+            return Objects.requireNonNull(call(call, hook));
+        } catch (Exception | Error e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the call that has just thrown. */
+    public MachineCall lastCall() {
+        return calls.lastCall();
+    }
+
+    /** Returns whether the call that has just thrown belongs to a deadline, which would stay due after a skip. */
+    public boolean hasDeadlineFailed() {
+        return lastCall() == MachineCall.ON_DEADLINE || (lastCall() == MachineCall.NEXT_DEADLINE && wasDeadlineDue);
+    }
+
+    /** Called before the instance is used. */
+    public void setPostponed(PostponedDeadlines deadlines) {
+        postponed = deadlines;
+    }
+
+    /** Returns when the next deadline is due for the entry at an index, after any postponement. Called by any thread. */
+    public long dueMs(long index, IntSupplier activeVersion) {
+        OptionalInt next = migration;
+        long setMs = next.isPresent() && next.getAsInt() <= activeVersion.getAsInt() ? 0 : deadlineMs;
+        return postponed == null ? setMs : postponed.dueMs(id, index, setMs);
+    }
+
+    public InstanceRecord record() {
+        return record;
+    }
+
+    public boolean isStateless() {
+        return store == null && SnapshotProbe.isEmpty(machine, type.name(), calls);
+    }
+
+    /** Accepts a used instance that no snapshot has reset, if it has no state to reset. */
+    public void acceptIfStateless() {
+        if (needsReset && isStateless()) {
+            Optional<Long> deadline =
+                    callOptional(MachineCall.NEXT_DEADLINE, () -> Optional.of(machine.nextDeadlineMs()));
+            deadlineMs = deadline.orElse(StateMachine.NO_DEADLINE); // a failure recurs at the next command
+            needsReset = false;
+        }
+    }
+
+    public boolean needsReset() {
+        return needsReset;
+    }
+
+    public @Nullable Path directory() {
+        return store == null ? null : store.directory();
+    }
+
+    public boolean takesCheckpointsAt(int level) {
+        return level >= FeatureLevel.CHECKPOINTS && machine instanceof FileStateMachine;
+    }
+
+    /** Called by any thread. */
+    public boolean mayInterruptQueries() {
+        return mayInterruptQueries;
+    }
+
+    public boolean holdsResources() {
+        return store != null || machine instanceof AutoCloseable;
+    }
+
+    public void close() throws Exception {
+        try {
+            if (machine instanceof AutoCloseable closeable) {
+                calls.run(type.name(), MachineCall.CLOSE, closeable::close);
+            }
+        } finally {
+            if (store != null) {
+                LocalFiles.delete(store.directory());
+            }
+        }
+    }
+
+    /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
+    public @Nullable Throwable endBatch() {
+        if (batchedChanges != changes && batchFailure == null) {
+            batchedChanges = changes;
+            try {
+                run(MachineCall.END_BATCH, machine::endBatch);
+            } catch (Exception | Error e) {
+                batchFailure = e;
+            }
+        }
+        return batchFailure;
+    }
+
+    public int id() {
+        return id;
+    }
+
+    public MachineType<C, R> type() {
+        return type;
+    }
+
+    public StateMachine<C, R> machine() {
+        return machine;
+    }
+
+    /**
+     * Decodes and applies the command in an entry. Any exception comes from the state machine or its codec.
+     *
+     * @param first the first entry of the command's run, which has the same term and timestamp
+     * @param payload the payload of the entry at {@code index}
+     */
+    public CommandOutcome<R> apply(long index, LogEntry first, ByteBuffer payload, CatalogHistory catalogs) {
+        calls.enter(type.name(), MachineCall.DECODE_COMMAND);
+        try {
+            CommandOutcome<R> outcome = decodeAndApply(index, first, payload, catalogs);
+            if (calls.wasInterrupted()) { // the state machine may have returned another result than on other members
+                throw new ClosedException("The command was interrupted, because the member has stopped.");
+            }
+            checkStore();
+            return outcome;
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(explain(thrown));
+        } finally {
+            calls.exit();
+        }
+    }
+
+    private CommandOutcome<R> decodeAndApply(long index, LogEntry first, ByteBuffer payload, CatalogHistory catalogs) {
+        C command = type.commands().decode(payload);
+        context.moveTo(index, first, catalogs);
+        handleDeadline();
+        calls.moveTo(MachineCall.APPLY);
+        CommandOutcome<R> outcome;
+        try {
+            outcome = outcome(machine.apply(context, command));
+        } catch (CommandRejectedException e) {
+            outcome =
+                    new CommandOutcome<>(null, Objects.requireNonNullElse(e.getMessage(), "The command was rejected."));
+        }
+        if (outcome.value() != null) {
+            calls.moveTo(MachineCall.CHECK_VERSION);
+            context.checkVersionGuard(type, command);
+        }
+        updateDeadline();
+        return outcome;
+    }
+
+    /** Encodes a command's outcome and adds it to the {@link #checksums}. Any exception comes from the codec. */
+    public byte[] recordOutcome(long index, CommandOutcome<R> outcome) {
+        R value = outcome.value();
+        if (value == null) {
+            checksums.addRejection(index);
+            return outcome.encode(type.results());
+        }
+        calls.enter(type.name(), MachineCall.ENCODE_RESULT);
+        try {
+            EncodedResult result = format.encode(value);
+            calls.moveTo(MachineCall.RESULT_CHECKSUM);
+            checksums.add(index, result);
+            return outcome.encodeWith(result.bytes());
+        } catch (Throwable thrown) {
+            throw Failures.rethrowContained(thrown);
+        } finally {
+            calls.exit();
+        }
+    }
+
+    public ResultChecksums checksums() {
+        return checksums;
+    }
+
+    public void restartChecksums() {
+        checksums = checksums.restarted();
+    }
+
+    /** Applies a timer entry. Any exception comes from the state machine. */
+    public void applyTimer(LogEntry entry, CatalogHistory catalogs) {
+        context.moveTo(entry.index(), entry, catalogs);
+        run(MachineCall.ON_DEADLINE, () -> {
+            handleDeadline();
+            updateDeadline();
+        });
+    }
+
+    private void handleDeadline() {
+        if (batchFailure != null) {
+            calls.moveTo(MachineCall.END_BATCH);
+            throw new IllegalStateException("endBatch() has failed: " + batchFailure, batchFailure);
+        }
+        record.markUsed();
+        hasState = true;
+        changes++;
+        boolean mayBeDue = deadlineMs <= context.timeMs() || migration.isPresent();
+        wasDeadlineDue = mayBeDue && dueMs(context.index(), context::activeVersion) <= context.timeMs();
+        if (wasDeadlineDue) {
+            calls.moveTo(MachineCall.ON_DEADLINE);
+            machine.onDeadline(context);
+        }
+    }
+
+    /** Asks the state machine for its next deadline. Any exception comes from the state machine. */
+    private void refreshDeadline() {
+        deadlineMs = call(MachineCall.NEXT_DEADLINE, () -> Failures.callApplication(machine::nextDeadlineMs));
+        migration = call(MachineCall.NEXT_DEADLINE, () -> Failures.callApplication(this::askForMigration));
+    }
+
+    private OptionalInt askForMigration() {
+        return Objects.requireNonNull(machine.nextMigration(), "nextMigration() returned null.");
+    }
+
+    /** Like {@link #refreshDeadline}, within the call that has changed the state. */
+    private void updateDeadline() {
+        calls.moveTo(MachineCall.NEXT_DEADLINE);
+        long next = machine.nextDeadlineMs();
+        if (next != deadlineMs) {
+            deadlineMs = next;
+        }
+        OptionalInt nextMigration = askForMigration();
+        if (!nextMigration.equals(migration)) {
+            migration = nextMigration;
+        }
+    }
+
+    /** @param checkpoint null if the state is in the stream, and not in files that the factory has already opened */
+    public void restore(InputStream in, @Nullable CheckpointHeader checkpoint) throws IOException {
+        if (needsReset && store != null) {
+            return; // the instance was closed, and its files are gone
+        }
+        record.markUsed();
+        needsReset = false;
+        isRestored = true;
+        hasState = true;
+        origin = checkpoint == null ? Origin.UNKNOWN : checkpoint.origin;
+        if (checkpoint == null) {
+            run(MachineCall.RESTORE, () -> machine.restore(in));
+            changes++;
+        } else if (store == null) {
+            throw new IllegalStateException(
+                    "The snapshot holds a checkpoint of files. Register the state machine with machineInDirectory(), as on the member that took it.");
+        }
+        refreshDeadline();
+    }
+
+    /** Called by any thread. */
+    public long deadlineMs() {
+        return deadlineMs;
+    }
+
+    /** Called by any thread. */
+    public Optional<Usage> usage() {
+        return usage;
+    }
+
+    /** Called by any thread. */
+    public Optional<String> writeStall() {
+        return writeStall;
+    }
+
+    public void publishUsage() {
+        usage = callOptional(MachineCall.USAGE, machine::usage);
+        publishWriteStall();
+    }
+
+    public void publishWriteStall() {
+        writeStall = callOptional(MachineCall.WRITE_STALL, machine::writeStall);
+    }
+
+    /** Sets the queries that the state machine's commands wake. */
+    public void setWaiters(WaitLines waiters) {
+        context.setWaiters(waiters);
+    }
+
+    /** Returns what the caller of a waiting query leaves to be submitted, if anything. */
+    @SuppressWarnings("unchecked") // a local query has the command type
+    public Optional<Cleanup<C>> cleanupOf(Object query, boolean isEncoded) {
+        Optional<C> cleanup = callOptional(
+                MachineCall.COMMAND_IF_ABANDONED,
+                () -> machine.commandIfAbandoned(isEncoded ? type.commands().decode((byte[]) query) : (C) query));
+        return cleanup.map(command -> new Cleanup<>(type, command));
+    }
+
+    /** See {@link StateMachine#commandIfAbandoned}. */
+    public record Cleanup<C>(MachineType<C, ?> type, C command) {
+        public CompletableFuture<?> submitTo(CleanupSubmitter submitter) {
+            return Async.start(() -> submitter.submitCleanup(type, command));
+        }
+    }
+
+    public long changes() {
+        return changes;
+    }
+
+    /** Makes snapshots include the state that the factory has created. */
+    public void keepInitialState() {
+        hasState = true;
+    }
+
+    /** Returns whether the state comes from a snapshot. */
+    public boolean isRestored() {
+        return isRestored;
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    public void setOrigin(Origin initial) {
+        origin = initial;
+    }
+
+    public boolean hasState() {
+        return hasState;
+    }
+
+    private CommandOutcome<R> outcome(R result) {
+        CommandOutcome<R> previous = last;
+        if (previous != null && previous.value() == result) {
+            return previous;
+        }
+        CommandOutcome<R> outcome =
+                new CommandOutcome<>(Objects.requireNonNull(result, "The state machine returned a null result."), null);
+        last = outcome;
+        return outcome;
+    }
+
+    /**
+     * Returns what runs the queries of one type.
+     *
+     * @param isTyped whether that is the type of a {@link Queryable} state machine, and not the command type
+     * @throws NotDoneException if the state machine has no such type
+     */
+    public QueryTarget<?, ?> queries(boolean isTyped) {
+        if (!isTyped) {
+            return new QueryTarget<>(type, type.commands(), type.results(), machine::query, machine::waitKey);
+        }
+        if (machine instanceof Queryable<?, ?> queryable) {
+            return call(MachineCall.QUERY_TYPE, () -> QueryTarget.of(type, queryable));
+        }
+        // The recipes of other releases recognize this wording: see NewerFeature.
+        throw new NotDoneException("State " + type + " has no separate query type: "
+                + machine.getClass().getName() + " does not implement Queryable. Use Machine.read() instead.");
+    }
+
+    public static void rethrowFatal(Throwable failure) {
+        if (isFatal(failure)) {
+            throw (VirtualMachineError) failure;
+        }
+    }
+
+    /** Returns whether a failure affects the whole JVM rather than one state machine. */
+    public static boolean isFatal(Throwable failure) {
+        return failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError);
+    }
+}

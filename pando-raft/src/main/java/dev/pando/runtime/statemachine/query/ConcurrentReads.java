@@ -1,0 +1,226 @@
+package dev.pando.runtime.statemachine.query;
+
+import dev.pando.ConcurrentQueryable;
+import dev.pando.internal.call.CallTracker;
+import dev.pando.internal.call.MachineCall;
+import dev.pando.internal.call.QueryCancellation;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.statemachine.instance.HostedMachine;
+import dev.pando.runtime.statemachine.instance.MachineUse;
+import dev.pando.runtime.statemachine.lifecycle.MachineLifecycle;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the reads of {@link ConcurrentQueryable} state machines beside their commands, so that a long read does not
+ * delay them.
+ *
+ * <p>{@link MachineReader} begins a read on the state machine loop, which pins the current version of the state, and
+ * passes it to {@link #run}. The read then waits in a queue for a <em>worker</em>: one of a few event loops, which are
+ * created as they are needed. The worker runs and closes the read. Called on the state machine loop, except where a
+ * method says otherwise.
+ */
+final class ConcurrentReads {
+
+    /** Each open read keeps an old version of the state. Further reads wait before they begin. */
+    private static final int MAX_OPEN = 256;
+
+    private static final int MAX_WORKERS = 8;
+
+    /**
+     * How long a read may continue after its caller has gone. An interrupt closes any channel that the read is using,
+     * so it is better to let a short read finish.
+     */
+    private static final long INTERRUPT_DELAY_NANOS = 100_000_000;
+
+    /** The same for a state machine that is being closed, and that otherwise allows no interrupts. */
+    private static final long CLOSING_INTERRUPT_DELAY_NANOS = 1_000_000_000;
+
+    private final MemberLoops loops;
+    private final RunningQueries running;
+    private final MachineLifecycle lifecycle;
+    /** The retries of the reads that could not begin, because too many were open. */
+    private final Set<Runnable> postponed = new LinkedHashSet<>();
+
+    private int openCount;
+    private int workerCount;
+
+    // Both guarded by this.
+    private final ArrayDeque<OpenRead> queued = new ArrayDeque<>();
+    private final ArrayDeque<Worker> idleWorkers = new ArrayDeque<>();
+
+    private record Worker(EventLoop loop, CallTracker calls) {}
+
+    /** Runs a read on a worker, and reports its outcome unless the use is cancelled. */
+    interface Reporter {
+        /** @param read may be called once */
+        void report(Callable<?> read, MachineUse use, CallTracker calls);
+    }
+
+    ConcurrentReads(MemberLoops loops, MachineLifecycle lifecycle, RunningQueries running) {
+        this.loops = loops;
+        this.running = running;
+        this.lifecycle = lifecycle;
+    }
+
+    boolean isFull() {
+        return openCount >= MAX_OPEN;
+    }
+
+    /** Runs a task once a read has ended, unless the caller gives up first. */
+    void postpone(Runnable retry, CompletableFuture<?> result) {
+        postponed.add(retry);
+        result.whenComplete((value, failure) -> loops.machines.execute(() -> postponed.remove(retry)));
+    }
+
+    /**
+     * Runs a read that has begun, and closes it.
+     *
+     * @param result completes early if the caller has gone, which cancels the read
+     * @param onCancel runs on the state machine loop if the state machine must be closed first
+     */
+    void run(
+            HostedMachine<?, ?> machine,
+            ConcurrentQueryable.Read<?> read,
+            CompletableFuture<?> result,
+            Reporter reporter,
+            Runnable onCancel) {
+        MachineUse use = lifecycle.begin(machine);
+        OpenRead task = new OpenRead(use, read, result, reporter);
+        openCount++;
+        use.cancelled.thenRun(() -> {
+            task.stopForClosing();
+            onCancel.run();
+            task.endIfQueued();
+        });
+        submit(task);
+        result.whenComplete((value, failure) -> task.abandon());
+    }
+
+    /**
+     * A read that has pinned its version. The thread that removes it from the queue must end it: a worker, or the state
+     * machine loop if the read is given up first.
+     */
+    private final class OpenRead {
+        private final MachineUse use;
+        private final ConcurrentQueryable.Read<?> read;
+        private final CompletableFuture<?> result;
+        private final Reporter reporter;
+        private final QueryCancellation cancellation = running.newCancellation();
+        private volatile boolean isClosed;
+
+        OpenRead(MachineUse use, ConcurrentQueryable.Read<?> read, CompletableFuture<?> result, Reporter reporter) {
+            this.use = use;
+            this.result = result;
+            this.read = read;
+            this.reporter = reporter;
+        }
+
+        void run(CallTracker calls) {
+            try {
+                reporter.report(() -> runAndClose(calls), use, calls);
+            } finally {
+                end(calls);
+            }
+        }
+
+        private @Nullable Object runAndClose(CallTracker calls) throws Exception {
+            try {
+                return use.call(calls, MachineCall.RUN_READ, () -> running.runConcurrently(cancellation, result, read));
+            } finally {
+                close(calls);
+            }
+        }
+
+        /** Gives up the read, unless it has finished, because its caller no longer waits. Called by any thread. */
+        void abandon() {
+            if (isClosed) {
+                return;
+            }
+            cancellation.cancel();
+            loops.machines.execute(this::endIfQueued);
+            if (use.machine.mayInterruptQueries()) {
+                loops.node.schedule(INTERRUPT_DELAY_NANOS, use::interrupt);
+            }
+        }
+
+        /** Stops the read, because its state machine must be closed. Its files are then deleted, so no harm remains. */
+        void stopForClosing() {
+            cancellation.cancel();
+            if (use.machine.mayInterruptQueries()) {
+                use.interrupt();
+            } else {
+                loops.machines.schedule(CLOSING_INTERRUPT_DELAY_NANOS, use::interrupt);
+            }
+        }
+
+        /** Unpins the version at once, because the workers may be busy with other reads for long. */
+        void endIfQueued() {
+            boolean wasQueued = withdraw(this);
+            if (wasQueued) {
+                end(loops.machineCalls);
+            }
+        }
+
+        private void end(CallTracker calls) {
+            close(calls);
+            loops.machines.execute(() -> ended(use));
+        }
+
+        private void close(CallTracker calls) {
+            if (!isClosed) {
+                isClosed = true;
+                String name = use.machine.type().name();
+                lifecycle.closeQuietly("A read", () -> calls.run(name, MachineCall.CLOSE_READ, read::close));
+            }
+        }
+    }
+
+    private synchronized boolean withdraw(OpenRead task) {
+        return queued.remove(task);
+    }
+
+    private synchronized void submit(OpenRead task) {
+        queued.add(task);
+        if (idleWorkers.isEmpty() && workerCount < MAX_WORKERS) {
+            idleWorkers.push(new Worker(loops.newQueryLoop(), loops.newQueryTracker()));
+            workerCount++;
+        }
+        Worker worker = idleWorkers.poll();
+        if (worker != null) {
+            worker.loop.execute(() -> work(worker));
+        }
+    }
+
+    /**
+     * Runs the next read on a worker's loop. Each read is a task of its own, so that the groups of a host take turns on
+     * the threads that they share.
+     */
+    private void work(Worker worker) {
+        OpenRead task;
+        synchronized (this) {
+            task = queued.poll();
+            if (task == null) {
+                idleWorkers.push(worker);
+                return;
+            }
+        }
+        worker.loop.execute(() -> work(worker));
+        task.run(worker.calls);
+    }
+
+    private void ended(MachineUse use) {
+        openCount--;
+        while (!isFull() && !postponed.isEmpty()) {
+            Runnable next = postponed.iterator().next();
+            postponed.remove(next);
+            next.run();
+        }
+        lifecycle.finish(use);
+    }
+}
