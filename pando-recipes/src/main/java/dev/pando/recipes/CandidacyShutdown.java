@@ -1,5 +1,7 @@
 package dev.pando.recipes;
 
+import dev.pando.recipes.thread.LeaseTimer;
+import dev.pando.recipes.thread.ListenerQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -1,6 +1,9 @@
 package dev.pando.recipes;
 
 import dev.pando.InterruptedOperationException;
+import dev.pando.recipes.call.Arguments;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.time.Deadlines;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

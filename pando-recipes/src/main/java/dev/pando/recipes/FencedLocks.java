@@ -1,6 +1,9 @@
 package dev.pando.recipes;
 
 import dev.pando.ClosedException;
+import dev.pando.recipes.call.Arguments;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.thread.DaemonTimer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

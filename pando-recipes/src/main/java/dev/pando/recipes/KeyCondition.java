@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -1,13 +1,16 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
-import static dev.pando.recipes.Arguments.text;
+import static dev.pando.recipes.call.Arguments.required;
+import static dev.pando.recipes.call.Arguments.text;
 
 import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.thread.DaemonTimer;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,9 @@
 package dev.pando.recipes;
 
 import dev.pando.ClosedException;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,8 @@
 package dev.pando.recipes;
 
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

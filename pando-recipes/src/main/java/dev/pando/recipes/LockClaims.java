@@ -2,6 +2,8 @@ package dev.pando.recipes;
 
 import dev.pando.ClosedException;
 import dev.pando.MachineHaltedException;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

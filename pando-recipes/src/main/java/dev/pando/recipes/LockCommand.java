@@ -1,6 +1,11 @@
 package dev.pando.recipes;
 
 import dev.pando.AccessRole;
+import dev.pando.recipes.call.NewerFeature;
+import dev.pando.recipes.call.RecipeLevel;
+import dev.pando.recipes.quota.QuotaChange;
+import dev.pando.recipes.wire.CompactCodec;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -89,7 +94,7 @@ sealed interface LockCommand {
 
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
-            void write(Result result, DataOutput out) throws IOException {
+            protected void write(Result result, DataOutput out) throws IOException {
                 out.writeBoolean(result.done);
                 if (!result.page.isEmpty()) {
                     out.writeByte(PAGE);
@@ -109,7 +114,7 @@ sealed interface LockCommand {
             }
 
             @Override
-            Result read(DataInput in) throws IOException {
+            protected Result read(DataInput in) throws IOException {
                 boolean done = in.readBoolean();
                 int content = in.readUnsignedByte();
                 if (content == RENEWED) {
@@ -180,7 +185,7 @@ sealed interface LockCommand {
         }
 
         @Override
-        void write(LockCommand command, DataOutput out) throws IOException {
+        protected void write(LockCommand command, DataOutput out) throws IOException {
             if (command instanceof SetQuota quota) {
                 quota.change().write(out);
             } else if (command instanceof TryLock lock) {
@@ -252,7 +257,7 @@ sealed interface LockCommand {
         }
 
         @Override
-        LockCommand read(DataInput in) throws IOException {
+        protected LockCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
                 case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));

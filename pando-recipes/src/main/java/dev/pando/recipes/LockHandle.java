@@ -1,6 +1,7 @@
 package dev.pando.recipes;
 
 import dev.pando.AccessDeniedException;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,10 @@
 package dev.pando.recipes;
 
 import dev.pando.CommandContext;
+import dev.pando.recipes.quota.LimitedMachine;
+import dev.pando.recipes.table.ExpiringTable;
+import dev.pando.recipes.time.Deadlines;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -228,7 +232,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     }
 
     @Override
-    long bytes() {
+    protected long bytes() {
         return holders.bytes() + waiters.bytes();
     }
 
@@ -246,12 +250,12 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     }
 
     @Override
-    boolean needsFormatThree() {
+    protected boolean needsFormatThree() {
         return waiters.hasSessions() || !holderSessions.isEmpty();
     }
 
     @Override
-    View contentView() {
+    protected View contentView() {
         View table = holders.view()::writeTo;
         List<LockWaiters.Waiter> queued = waiters.all();
         boolean withSessions = needsFormatThree();
@@ -274,7 +278,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     }
 
     @Override
-    void restoreContent(InputStream in) throws IOException {
+    protected void restoreContent(InputStream in) throws IOException {
         PushbackInputStream source = new PushbackInputStream(in);
         DataInputStream data = new DataInputStream(source);
         int format = data.readUnsignedByte();

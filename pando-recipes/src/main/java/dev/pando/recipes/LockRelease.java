@@ -1,6 +1,7 @@
 package dev.pando.recipes;
 
 import dev.pando.OutcomeUnknownException;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,7 @@
 package dev.pando.recipes;
 
+import dev.pando.recipes.quota.LimitedMachine;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

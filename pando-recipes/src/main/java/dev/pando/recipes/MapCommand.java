@@ -1,6 +1,11 @@
 package dev.pando.recipes;
 
 import dev.pando.AccessRole;
+import dev.pando.recipes.call.NewerFeature;
+import dev.pando.recipes.call.RecipeLevel;
+import dev.pando.recipes.quota.QuotaChange;
+import dev.pando.recipes.wire.CompactCodec;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -122,7 +127,7 @@ sealed interface MapCommand {
 
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
-            void write(Result result, DataOutput out) throws IOException {
+            protected void write(Result result, DataOutput out) throws IOException {
                 out.writeBoolean(result.done);
                 Wire.writeNumber(out, result.number);
                 MapValue value = result.value;
@@ -142,7 +147,7 @@ sealed interface MapCommand {
             }
 
             @Override
-            Result read(DataInput in) throws IOException {
+            protected Result read(DataInput in) throws IOException {
                 boolean done = in.readBoolean();
                 long number = Wire.readNumber(in);
                 int flags = in.readUnsignedByte();
@@ -208,7 +213,7 @@ sealed interface MapCommand {
         }
 
         @Override
-        void write(MapCommand command, DataOutput out) throws IOException {
+        protected void write(MapCommand command, DataOutput out) throws IOException {
             if (command instanceof SetQuota quota) {
                 quota.change().write(out);
             } else if (command instanceof Put put) {
@@ -257,7 +262,7 @@ sealed interface MapCommand {
         }
 
         @Override
-        MapCommand read(DataInput in) throws IOException {
+        protected MapCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
                 case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));

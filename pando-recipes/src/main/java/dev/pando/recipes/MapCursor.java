@@ -1,7 +1,7 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
-import static dev.pando.recipes.Arguments.text;
+import static dev.pando.recipes.call.Arguments.required;
+import static dev.pando.recipes.call.Arguments.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;

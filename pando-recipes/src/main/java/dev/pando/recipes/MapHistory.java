@@ -3,6 +3,8 @@ package dev.pando.recipes;
 import dev.pando.CommandContext;
 import dev.pando.CompactedException;
 import dev.pando.StateMachine;
+import dev.pando.recipes.table.ExpiringTable;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,6 +1,9 @@
 package dev.pando.recipes;
 
 import dev.pando.CommandContext;
+import dev.pando.recipes.quota.LimitedMachine;
+import dev.pando.recipes.table.ExpiringTable;
+import dev.pando.recipes.time.Deadlines;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -112,7 +115,7 @@ final class MapMachine extends LimitedMachine<MapCommand, MapCommand.Result> {
     }
 
     @Override
-    long bytes() {
+    protected long bytes() {
         return values.bytes();
     }
 
@@ -197,7 +200,7 @@ final class MapMachine extends LimitedMachine<MapCommand, MapCommand.Result> {
     }
 
     @Override
-    View contentView() {
+    protected View contentView() {
         if (!history.isPersistent()) {
             return values.view()::writeTo;
         }
@@ -209,7 +212,7 @@ final class MapMachine extends LimitedMachine<MapCommand, MapCommand.Result> {
     }
 
     @Override
-    void restoreContent(InputStream in) throws IOException {
+    protected void restoreContent(InputStream in) throws IOException {
         PushbackInputStream peeking = new PushbackInputStream(in);
         DataInputStream data = new DataInputStream(peeking);
         int format = data.readUnsignedByte();

@@ -1,6 +1,7 @@
 package dev.pando.recipes;
 
 import dev.pando.CompactedException;
+import dev.pando.recipes.table.ExpiringTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.recipes.call.Calls;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

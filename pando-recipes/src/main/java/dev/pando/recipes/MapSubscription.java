@@ -1,10 +1,11 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.call.Arguments.required;
 
 import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.InterruptedOperationException;
+import dev.pando.recipes.call.Calls;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,13 +1,15 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
-import static dev.pando.recipes.Arguments.text;
+import static dev.pando.recipes.call.Arguments.required;
+import static dev.pando.recipes.call.Arguments.text;
 
 import dev.pando.ClientSession;
 import dev.pando.Codec;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
-import static dev.pando.recipes.Arguments.text;
+import static dev.pando.recipes.call.Arguments.required;
+import static dev.pando.recipes.call.Arguments.text;
 
 import dev.pando.ClientSession;
 import dev.pando.MachineType;
@@ -9,6 +9,10 @@ import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.PandoClient;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.call.RecipeLevel;
+import dev.pando.recipes.time.Deadlines;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

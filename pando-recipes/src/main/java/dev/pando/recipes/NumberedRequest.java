@@ -1,12 +1,15 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.call.Arguments.required;
 
 import dev.pando.ClientSession;
 import dev.pando.CommandRejectedException;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.recipes.call.Arguments;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

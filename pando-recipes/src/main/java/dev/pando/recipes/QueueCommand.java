@@ -1,6 +1,11 @@
 package dev.pando.recipes;
 
 import dev.pando.AccessRole;
+import dev.pando.recipes.call.NewerFeature;
+import dev.pando.recipes.call.RecipeLevel;
+import dev.pando.recipes.quota.QuotaChange;
+import dev.pando.recipes.wire.CompactCodec;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -75,7 +80,7 @@ sealed interface QueueCommand {
 
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
-            void write(Result result, DataOutput out) throws IOException {
+            protected void write(Result result, DataOutput out) throws IOException {
                 out.writeBoolean(result.done);
                 Wire.writeNumber(out, result.number);
                 QueueItem item = result.item;
@@ -94,7 +99,7 @@ sealed interface QueueCommand {
             }
 
             @Override
-            Result read(DataInput in) throws IOException {
+            protected Result read(DataInput in) throws IOException {
                 boolean done = in.readBoolean();
                 long number = Wire.readNumber(in);
                 int content = in.readUnsignedByte();
@@ -177,7 +182,7 @@ sealed interface QueueCommand {
         }
 
         @Override
-        void write(QueueCommand command, DataOutput out) throws IOException {
+        protected void write(QueueCommand command, DataOutput out) throws IOException {
             if (command instanceof SetQuota quota) {
                 quota.change().write(out);
             } else if (command instanceof Offer offer) {
@@ -222,7 +227,7 @@ sealed interface QueueCommand {
         }
 
         @Override
-        QueueCommand read(DataInput in) throws IOException {
+        protected QueueCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
                 case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));

@@ -1,6 +1,10 @@
 package dev.pando.recipes;
 
 import dev.pando.CommandContext;
+import dev.pando.recipes.quota.LimitedMachine;
+import dev.pando.recipes.time.DeadlineIndex;
+import dev.pando.recipes.time.Deadlines;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -100,7 +104,7 @@ final class QueueMachine extends LimitedMachine<QueueCommand, QueueCommand.Resul
     }
 
     @Override
-    long bytes() {
+    protected long bytes() {
         return bytes;
     }
 
@@ -302,7 +306,7 @@ final class QueueMachine extends LimitedMachine<QueueCommand, QueueCommand.Resul
     }
 
     @Override
-    View contentView() {
+    protected View contentView() {
         return new State(new TreeMap<>(items), maxDeliveries, new TreeMap<>(deadLetters));
     }
 
@@ -336,7 +340,7 @@ final class QueueMachine extends LimitedMachine<QueueCommand, QueueCommand.Resul
     }
 
     @Override
-    void restoreContent(InputStream in) throws IOException {
+    protected void restoreContent(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
         if (written != PLAIN_FORMAT && written != FORMAT) {

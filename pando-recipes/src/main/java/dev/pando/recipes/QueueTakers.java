@@ -2,6 +2,9 @@ package dev.pando.recipes;
 
 import dev.pando.Machine;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

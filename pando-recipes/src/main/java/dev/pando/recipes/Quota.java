@@ -4,6 +4,11 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
 import dev.pando.Usage;
+import dev.pando.recipes.call.Arguments;
+import dev.pando.recipes.call.NewerFeature;
+import dev.pando.recipes.call.TimedMachine;
+import dev.pando.recipes.quota.LimitedMachine;
+import dev.pando.recipes.quota.QuotaChange;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

@@ -1,6 +1,7 @@
 package dev.pando.recipes;
 
 import dev.pando.Machine;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -2,6 +2,7 @@ package dev.pando.recipes;
 
 import dev.pando.EntryTooLargeException;
 import dev.pando.Machine;
+import dev.pando.recipes.call.Calls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.call.Arguments.required;
 
 import dev.pando.Consistency;
 import dev.pando.Machine;
@@ -8,6 +8,10 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.TimedMachine;
+import dev.pando.recipes.counter.CounterCommand;
+import dev.pando.recipes.counter.CounterMachine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
-import static dev.pando.recipes.Arguments.text;
+import static dev.pando.recipes.call.Arguments.required;
+import static dev.pando.recipes.call.Arguments.text;
 
 import dev.pando.ClientSession;
 import dev.pando.Codec;
@@ -12,6 +12,10 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.call.TimedMachine;
+import dev.pando.recipes.time.Deadlines;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

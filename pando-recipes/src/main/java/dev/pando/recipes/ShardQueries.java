@@ -2,6 +2,7 @@ package dev.pando.recipes;
 
 import dev.pando.Consistency;
 import dev.pando.UnknownGroupException;
+import dev.pando.recipes.call.Calls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

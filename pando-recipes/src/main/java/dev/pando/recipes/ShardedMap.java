@@ -1,6 +1,6 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.call.Arguments.required;
 
 import dev.pando.Consistency;
 import dev.pando.Host;
@@ -8,6 +8,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
 import dev.pando.UnknownGroupException;
+import dev.pando.recipes.call.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,11 @@
 package dev.pando.recipes;
 
-import static dev.pando.recipes.Arguments.required;
-import static dev.pando.recipes.Arguments.text;
+import static dev.pando.recipes.call.Arguments.required;
+import static dev.pando.recipes.call.Arguments.text;
 
 import dev.pando.Codec;
 import dev.pando.Consistency;
+import dev.pando.recipes.call.Calls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import dev.pando.recipes.thread.ListenerQueue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -6,6 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import dev.pando.recipes.call.Calls;
+import dev.pando.recipes.thread.DaemonTimer;
+import dev.pando.recipes.thread.ListenerQueue;
+import dev.pando.recipes.thread.RecipeThreads;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +28,15 @@ final class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("dev.pando.recipes..", "dev.pando", "java..", "org.jspecify..", "org.slf4j")
+                .check(RECIPES);
+    }
+
+    @Test
+    void packagesAreFreeOfCycles() {
+        SlicesRuleDefinition.slices()
+                .matching("dev.pando.(**)")
+                .should()
+                .beFreeOfCycles()
                 .check(RECIPES);
     }
 

@@ -11,6 +11,8 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.recipes.call.Durations;
+import dev.pando.recipes.time.Deadlines;
 import dev.pando.testsupport.RealClock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -12,6 +12,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
 import dev.pando.UnknownGroupException;
+import dev.pando.recipes.thread.LeaseTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.recipes.counter.CounterCommand;
+import dev.pando.recipes.counter.CounterMachine;
 import org.junit.jupiter.api.Test;
 
 final class CounterMachineTest {

@@ -7,6 +7,7 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.Usage;
+import dev.pando.recipes.call.Calls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.pando.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.recipes.table.ExpiringTable;
+import dev.pando.recipes.time.Deadlines;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;

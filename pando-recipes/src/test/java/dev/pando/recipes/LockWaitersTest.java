@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.StateMachine;
+import dev.pando.recipes.time.Deadlines;
 import java.util.HexFormat;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;

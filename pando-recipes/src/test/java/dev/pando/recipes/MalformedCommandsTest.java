@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.pando.CommandRejectedException;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
+import dev.pando.recipes.counter.CounterCommand;
+import dev.pando.recipes.counter.CounterMachine;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -10,6 +10,8 @@ import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.recipes.call.NewerFeature;
+import dev.pando.recipes.quota.LimitedMachine;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

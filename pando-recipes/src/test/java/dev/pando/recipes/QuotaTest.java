@@ -10,6 +10,7 @@ import dev.pando.QuotaExceededException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Usage;
+import dev.pando.recipes.quota.QuotaChange;
 import dev.pando.testsupport.RealClock;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -9,6 +9,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Usage;
+import dev.pando.recipes.quota.QuotaChange;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
 import dev.pando.MachineType;
+import dev.pando.recipes.counter.CounterCommand;
+import dev.pando.recipes.counter.CounterMachine;
 import dev.pando.testkit.MachineSimulation;
 import dev.pando.testkit.SimulationOptions;
 import java.time.Duration;

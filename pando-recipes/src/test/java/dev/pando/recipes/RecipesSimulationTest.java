@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Consistency;
 import dev.pando.Member;
 import dev.pando.recipes.ThreeMembers.Submitted;
+import dev.pando.recipes.counter.CounterCommand;
+import dev.pando.recipes.counter.CounterMachine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

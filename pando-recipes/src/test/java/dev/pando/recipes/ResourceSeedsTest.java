@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Member;
 import dev.pando.QuotaExceededException;
 import dev.pando.Usage;
+import dev.pando.recipes.call.Calls;
 import dev.pando.testkit.world.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,6 +14,7 @@ import dev.pando.Snapshot;
 import dev.pando.StateMachine;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.CoreOptions;
+import dev.pando.recipes.thread.LeaseTimer;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.world.SeededRandom;

@@ -9,6 +9,8 @@ import dev.pando.CommandRejectedException;
 import dev.pando.CompactedException;
 import dev.pando.StateMachine;
 import dev.pando.fuzz.Allocation;
+import dev.pando.recipes.counter.CounterCommand;
+import dev.pando.recipes.counter.CounterMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -51,5 +51,5 @@ final class RecipeMutants {
             Mutant.of(
                     "recipe-counter-view-is-live",
                     "A snapshot includes later additions, which a restart applies again.",
-                    RECIPES.edit("CounterMachine", "write(now, out)", "write(value, out)")));
+                    RECIPES.edit("counter/CounterMachine", "write(now, out)", "write(value, out)")));
 }

@@ -16,11 +16,11 @@ final class RecipeResourceMutants {
             Mutant.of(
                     "quota-rejects-shrinking-writes",
                     "A map above its quota rejects writes that do not grow it.",
-                    RECIPES.edit("LimitedMachine", "growthBytes <= 0 ||", "")),
+                    RECIPES.edit("quota/LimitedMachine", "growthBytes <= 0 ||", "")),
             Mutant.of(
                     "quota-is-lost-in-snapshots",
                     "A restored member has no quota.",
-                    RECIPES.edit("LimitedMachine", "explicitBytes = data.readLong();", "data.readLong();")),
+                    RECIPES.edit("quota/LimitedMachine", "explicitBytes = data.readLong();", "data.readLong();")),
             Mutant.of(
                     "history-forgets-evicted-removals",
                     "A watch misses a removal without an error.",

@@ -80,7 +80,7 @@ public final class CommandValidator {
     public static boolean callsApplication(MachineType<?, ?> type) {
         Class<?> codec = type.commands().getClass();
         return !codec.getNestHost().equals(Codec.class)
-                && !codec.getPackageName().equals("dev.pando.recipes");
+                && !codec.getName().startsWith("dev.pando.recipes.");
     }
 
     /**

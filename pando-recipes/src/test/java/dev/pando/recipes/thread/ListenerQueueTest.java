@@ -1,10 +1,13 @@
-package dev.pando.recipes;
+package dev.pando.recipes.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.recipes.MapValue;
+import dev.pando.recipes.MapWatch;
+import dev.pando.recipes.ReplicatedMap;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
-package dev.pando.recipes;
+package dev.pando.recipes.thread;
 
-/** The clock and scheduler of a {@link Candidacy}, a lock's acquisition or a blocking take. */
-interface LeaseTimer {
+/** The clock and scheduler of a {@code Candidacy}, a lock's acquisition or a blocking take. */
+public interface LeaseTimer {
     /** Returns monotonic time. It advances during a process pause, but may stop while the host is suspended. */
     long nanoTime();
 

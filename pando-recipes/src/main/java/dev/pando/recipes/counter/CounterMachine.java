@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.counter;
 
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
@@ -10,8 +10,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** The state machine behind {@link ReplicatedCounter}. */
-final class CounterMachine implements StateMachine<CounterCommand, CounterCommand.Result> {
+/** The state machine behind {@code ReplicatedCounter}. */
+public final class CounterMachine implements StateMachine<CounterCommand, CounterCommand.Result> {
     private long value;
 
     @Override

@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.call;
 
 import dev.pando.AccessDeniedException;
 import dev.pando.ClusterReplacedException;
@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Cancellation, interrupt and failure handling for the recipes' calls to their state machines. */
-final class Calls {
+public final class Calls {
     /** How long a command in flight may delay a waiting call past its timeout. */
-    static final long GRACE_SECONDS = 5;
+    public static final long GRACE_SECONDS = 5;
 
     private Calls() {}
 
@@ -27,7 +27,7 @@ final class Calls {
      * Converts the result of a call. Unlike with {@code thenApply} alone, cancelling the returned future or completing
      * it early (as {@code orTimeout} does) cancels the call, which withdraws it if it has not been sent.
      */
-    static <R, T> CompletableFuture<T> map(CompletableFuture<R> call, Function<R, T> conversion) {
+    public static <R, T> CompletableFuture<T> map(CompletableFuture<R> call, Function<R, T> conversion) {
         CompletableFuture<T> result = call.thenApply(conversion);
         CompletableFuture<?> unused = result.whenComplete((value, failure) -> call.cancel(false));
         return result;
@@ -37,7 +37,7 @@ final class Calls {
      * Submits a command that releases something, even on an interrupted thread, where cleanup code often runs. The
      * interrupt status is preserved. An interrupt that arrives after the command was sent ends only the wait.
      */
-    static <C, R> R release(Machine<C, R> machine, C command) {
+    public static <C, R> R release(Machine<C, R> machine, C command) {
         boolean wasInterrupted = Thread.interrupted();
         try {
             while (true) {
@@ -58,12 +58,12 @@ final class Calls {
     }
 
     /** Sets the interrupt status again after an {@link InterruptedException}. */
-    static void restoreInterrupt() {
+    public static void restoreInterrupt() {
         Thread.currentThread().interrupt();
     }
 
     /** Returns the result of a completed call, or throws its failure without a wrapper. */
-    static <T> T result(CompletableFuture<T> completed) {
+    public static <T> T result(CompletableFuture<T> completed) {
         try {
             return completed.join();
         } catch (CompletionException e) {
@@ -72,7 +72,7 @@ final class Calls {
     }
 
     /** Starts a call, turning an immediate exception into a failed future. */
-    static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
+    public static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
         try {
             return call.get();
         } catch (RuntimeException e) {
@@ -81,7 +81,7 @@ final class Calls {
     }
 
     /** Runs the next step of an operation after a call, unless the operation has ended. Any failure fails it. */
-    static <T> void then(CompletableFuture<T> call, CompletableFuture<?> operation, Consumer<T> next) {
+    public static <T> void then(CompletableFuture<T> call, CompletableFuture<?> operation, Consumer<T> next) {
         CompletableFuture<?> unused = call.thenAccept(response -> {
                     if (!operation.isDone()) {
                         next.accept(response);
@@ -100,7 +100,7 @@ final class Calls {
      *
      * @param awaited what the caller waits for, for the error message
      */
-    static <T> T await(CompletableFuture<T> operation, String awaited) {
+    public static <T> T await(CompletableFuture<T> operation, String awaited) {
         try {
             return operation.get();
         } catch (InterruptedException e) {
@@ -125,29 +125,29 @@ final class Calls {
     }
 
     /** Returns whether the caller is shut out: it lacks a role, or its cluster is gone. A prompt retry fails too. */
-    static boolean isShutOut(@Nullable Throwable failure) {
+    public static boolean isShutOut(@Nullable Throwable failure) {
         return failure instanceof AccessDeniedException || isClusterGone(failure);
     }
 
     /** Returns whether the cluster may have rejected a command for its protocol level, so that an older one may work. */
-    static boolean allowsFallback(Throwable failure) {
+    public static boolean allowsFallback(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof NotDoneException && !(cause instanceof AccessDeniedException);
     }
 
     /** Returns whether a numbered command got a result that its codec cannot decode, and thus another recipe's. */
-    static boolean isForeignResult(Throwable failure) {
+    public static boolean isForeignResult(Throwable failure) {
         return cause(failure) instanceof OutcomeUnknownException e && e.getCause() instanceof IllegalArgumentException;
     }
 
     /** Makes a numbered write's result empty if its number was used for another recipe. */
-    static <T> CompletableFuture<Optional<T>> emptyIfForeign(CompletableFuture<Optional<T>> write) {
+    public static <T> CompletableFuture<Optional<T>> emptyIfForeign(CompletableFuture<Optional<T>> write) {
         return write.exceptionallyCompose(
                 failure -> isForeignResult(failure) ? CompletableFuture.completedFuture(Optional.empty()) : write);
     }
 
     /** Removes the wrapper that a dependent future puts around a failure. */
-    static Throwable cause(Throwable failure) {
+    public static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

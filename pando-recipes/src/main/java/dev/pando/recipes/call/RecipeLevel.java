@@ -1,27 +1,27 @@
-package dev.pando.recipes;
+package dev.pando.recipes.call;
 
 /** The protocol level from which each feature of the recipes may be used. A released value never changes. */
-final class RecipeLevel {
+public final class RecipeLevel {
     /** The map's guarded writes, transactions, listings and watches. */
-    static final int MAP_EXTENSIONS = 2;
+    public static final int MAP_EXTENSIONS = 2;
 
     /** The queue's delays, delivery limits, dead letters and waiting takers. */
-    static final int QUEUE_EXTENSIONS = 2;
+    public static final int QUEUE_EXTENSIONS = 2;
 
     /** Callers wait for a lock in order. */
-    static final int LOCK_WAITERS = 2;
+    public static final int LOCK_WAITERS = 2;
 
     /** A lock's waiters belong to sessions. */
-    static final int LOCK_SESSIONS = 3;
+    public static final int LOCK_SESSIONS = 3;
 
     /** A command changes a recipe's quota. */
-    static final int QUOTAS = 3;
+    public static final int QUOTAS = 3;
 
     /** One command renews many locks. */
-    static final int BATCHED_RENEWALS = 4;
+    public static final int BATCHED_RENEWALS = 4;
 
     /** A numbered command confirms the lock or item that a wait obtained. */
-    static final int CONFIRMED_WAITS = 4;
+    public static final int CONFIRMED_WAITS = 4;
 
     private RecipeLevel() {}
 }

@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.thread;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * {@link #retain} before it requests anything. That starts these three <i>resident</i> threads, which stay until the
  * last {@link #release}. More workers start only while the application blocks all existing ones. Thread-safe.
  */
-final class RecipeThreads {
+public final class RecipeThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RecipeThreads.class);
 
     private static final int RESIDENT_WORKERS = 2;
@@ -59,7 +59,7 @@ final class RecipeThreads {
     private boolean isKeepAliveScheduled;
     private boolean hasStartFailed;
 
-    RecipeThreads(ThreadFactory factory) {
+    public RecipeThreads(ThreadFactory factory) {
         this.factory = factory;
         scheduler = new ScheduledThreadPoolExecutor(1, task -> newThread(factory, task, "pando-recipe-timer"));
         scheduler.setRemoveOnCancelPolicy(true);

@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.thread;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each call gets its own executor task, so a single-threaded executor keeps the order between these calls and its
  * other tasks. A task that finds an earlier call running leaves its own call to that thread and does not block.
  */
-final class ListenerQueue {
+public final class ListenerQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerQueue.class);
 
     private final String listenerName;
@@ -45,25 +45,25 @@ final class ListenerQueue {
      * @param isOpening whether later calls make no sense without this one
      * @param done completes when the call has returned, has thrown, or was lost because the executor rejected it
      */
-    record Call(long number, boolean isOpening, Runnable action, CompletableFuture<Void> done) {}
+    public record Call(long number, boolean isOpening, Runnable action, CompletableFuture<Void> done) {}
 
     /**
      * @param listenerName names the listener in log messages
      * @param onFailure receives the exceptions of the listener and the executor
      */
-    ListenerQueue(String listenerName, Executor executor, Consumer<Throwable> onFailure) {
+    public ListenerQueue(String listenerName, Executor executor, Consumer<Throwable> onFailure) {
         this.listenerName = listenerName;
         this.executor = executor;
         this.onFailure = onFailure;
     }
 
     /** Fixes a call's position in the order. This runs no application code, so the caller may hold a lock. */
-    Call add(Runnable action) {
+    public Call add(Runnable action) {
         return add(false, action);
     }
 
     /** Like {@link #add(Runnable)}, for a call that {@link #dropFromFirstOpening} may drop. */
-    Call addOpening(Runnable action) {
+    public Call addOpening(Runnable action) {
         return add(true, action);
     }
 
@@ -79,7 +79,7 @@ final class ListenerQueue {
      *
      * @return a future that completes when the last remaining call has returned
      */
-    synchronized CompletableFuture<Void> dropFromFirstOpening() {
+    public synchronized CompletableFuture<Void> dropFromFirstOpening() {
         calls.stream()
                 .filter(Call::isOpening)
                 .findFirst()
@@ -88,7 +88,7 @@ final class ListenerQueue {
     }
 
     /** Passes an added call to the executor, which may run it inline. */
-    void dispatch(Call call) {
+    public void dispatch(Call call) {
         try {
             executor.execute(() -> runThrough(call.number()));
         } catch (Throwable e) {
@@ -126,7 +126,7 @@ final class ListenerQueue {
     }
 
     /** Returns whether the current thread is inside a call to the listener. */
-    synchronized boolean isInsideCall() {
+    public synchronized boolean isInsideCall() {
         return isCalling && Thread.currentThread().equals(thread);
     }
 
@@ -134,7 +134,7 @@ final class ListenerQueue {
      * Makes the waiting calls now if the current thread belongs to the executor. Such a thread must not wait for them,
      * because it may be the executor's only one.
      */
-    void runIfOnExecutor() {
+    public void runIfOnExecutor() {
         long number;
         synchronized (this) {
             if (!Thread.currentThread().equals(thread)) {

@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.wire;
 
 import dev.pando.Codec;
 import dev.pando.recipes.wire.ArrayOutput;
@@ -10,15 +10,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** The base class of the recipes' hand-written binary codecs. */
-abstract class CompactCodec<T> implements Codec<T> {
+public abstract class CompactCodec<T> implements Codec<T> {
 
-    abstract void write(T value, DataOutput out) throws IOException;
+    protected abstract void write(T value, DataOutput out) throws IOException;
 
     /** @throws IOException if the input is not valid output of {@link #write} */
-    abstract T read(DataInput in) throws IOException;
+    protected abstract T read(DataInput in) throws IOException;
 
     /** Returns the type letter of an encoded command, or 0 if it is empty. */
-    static int typeOf(byte[] encoded) {
+    public static int typeOf(byte[] encoded) {
         return encoded.length == 0 ? 0 : encoded[0];
     }
 

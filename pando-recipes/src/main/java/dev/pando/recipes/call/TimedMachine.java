@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.call;
 
 import dev.pando.Consistency;
 import dev.pando.Machine;
@@ -10,24 +10,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A state machine handle that replaces the default timeout of blocking commands and reads. Thread-safe. */
-final class TimedMachine<C, R> implements Machine<C, R> {
+public final class TimedMachine<C, R> implements Machine<C, R> {
     private final Machine<C, R> machine;
     private final Duration defaultTimeout;
 
     /** @throws IllegalArgumentException if the timeout is below 1 ms */
-    TimedMachine(Machine<C, R> machine, Duration timeout) {
+    public TimedMachine(Machine<C, R> machine, Duration timeout) {
         this.machine = machine instanceof TimedMachine<C, R> timed ? timed.machine : machine;
         this.defaultTimeout = Duration.ofMillis(Durations.toMs(timeout, "timeout", 1));
     }
 
     /** Returns a state machine's name, and its timeout if it has its own, for a recipe's {@code toString}. */
-    static String describe(Machine<?, ?> machine) {
+    public static String describe(Machine<?, ?> machine) {
         return machine.type().name()
                 + (machine instanceof TimedMachine<?, ?> timed ? ", timeout=" + timed.defaultTimeout : "");
     }
 
     /** Runs a query of a separate type, with the handle's timeout if it has its own. */
-    static <Q, A> A read(Machine<?, ?> machine, QueryType<Q, A> type, Q query) {
+    public static <Q, A> A read(Machine<?, ?> machine, QueryType<Q, A> type, Q query) {
         return machine instanceof TimedMachine<?, ?> timed
                 ? machine.queries(type).read(query, timed.defaultTimeout)
                 : machine.queries(type).read(query);

@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.wire;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Encodes numbers, strings and byte arrays in the recipes' commands, results and snapshots. */
-final class Wire {
+public final class Wire {
     /** The largest possible payload. */
     private static final int MAX_BYTES = 64 << 20;
 
@@ -25,7 +25,7 @@ final class Wire {
     private Wire() {}
 
     /** Writes a varint, seven bits per byte, lowest first: 1 byte for values below 128, 10 for negative ones. */
-    static void writeNumber(DataOutput out, long number) throws IOException {
+    public static void writeNumber(DataOutput out, long number) throws IOException {
         long left = number;
         while ((left & ~0x7fL) != 0) {
             out.writeByte((int) ((left & 0x7f) | 0x80));
@@ -34,7 +34,7 @@ final class Wire {
         out.writeByte((int) left);
     }
 
-    static long readNumber(DataInput in) throws IOException {
+    public static long readNumber(DataInput in) throws IOException {
         long number = 0;
         for (int shift = 0; shift <= LAST_SHIFT; shift += 7) {
             int next = in.readUnsignedByte();
@@ -47,7 +47,7 @@ final class Wire {
     }
 
     /** @throws java.nio.charset.CharacterCodingException for an unpaired surrogate, which would not round-trip */
-    static void writeText(DataOutput out, String text) throws IOException {
+    public static void writeText(DataOutput out, String text) throws IOException {
         if (isAscii(text)) {
             writeNumber(out, text.length());
             out.write(text.getBytes(US_ASCII));
@@ -68,7 +68,7 @@ final class Wire {
     }
 
     /** @throws java.nio.charset.CharacterCodingException if the bytes are not valid UTF-8 */
-    static String readText(DataInput in) throws IOException {
+    public static String readText(DataInput in) throws IOException {
         byte[] bytes = readBytes(in);
         return isAscii(bytes, 0, bytes.length)
                 ? new String(bytes, US_ASCII)
@@ -85,7 +85,7 @@ final class Wire {
     }
 
     /** Reads a number that is not negative. Returns -1 if the buffer does not start with one. */
-    static long tryReadNumber(ByteBuffer in) {
+    public static long tryReadNumber(ByteBuffer in) {
         long number = 0;
         for (int shift = 0; shift < LAST_SHIFT && in.hasRemaining(); shift += 7) {
             byte next = in.get();
@@ -98,7 +98,7 @@ final class Wire {
     }
 
     /** Skips a byte array, and returns its length; -1 if the buffer does not hold all of it. */
-    static int skipBytes(ByteBuffer in) {
+    public static int skipBytes(ByteBuffer in) {
         long length = tryReadNumber(in);
         if (length < 0 || length > in.remaining()) {
             return -1;
@@ -108,23 +108,23 @@ final class Wire {
     }
 
     /** Skips a text, and returns its length; -1 if it is not ASCII, or the buffer does not hold all of it. */
-    static int skipAscii(ByteBuffer in) {
+    public static int skipAscii(ByteBuffer in) {
         int length = skipBytes(in);
         int end = in.arrayOffset() + in.position();
         return isAscii(in.array(), end - length, end) ? length : -1;
     }
 
     /** Writes an element of a list. */
-    interface ElementWriter<T> {
+    public interface ElementWriter<T> {
         void write(T element, DataOutput out) throws IOException;
     }
 
     /** Reads an element of a list. */
-    interface ElementReader<T> {
+    public interface ElementReader<T> {
         T read(DataInput in) throws IOException;
     }
 
-    static <T> void writeList(DataOutput out, List<T> list, ElementWriter<T> writer) throws IOException {
+    public static <T> void writeList(DataOutput out, List<T> list, ElementWriter<T> writer) throws IOException {
         writeNumber(out, list.size());
         for (T element : list) {
             writer.write(element, out);
@@ -132,7 +132,7 @@ final class Wire {
     }
 
     /** The list grows only as data arrives, whatever count the input claims. */
-    static <T> List<T> readList(DataInput in, ElementReader<T> reader) throws IOException {
+    public static <T> List<T> readList(DataInput in, ElementReader<T> reader) throws IOException {
         List<T> list = new ArrayList<>();
         for (long left = readNumber(in); left != 0; left--) {
             list.add(reader.read(in));
@@ -140,12 +140,12 @@ final class Wire {
         return list;
     }
 
-    static void writeBytes(DataOutput out, byte[] bytes) throws IOException {
+    public static void writeBytes(DataOutput out, byte[] bytes) throws IOException {
         writeNumber(out, bytes.length);
         out.write(bytes);
     }
 
-    static byte[] readBytes(DataInput in) throws IOException {
+    public static byte[] readBytes(DataInput in) throws IOException {
         long length = readNumber(in);
         if (length < 0 || length > MAX_BYTES) {
             throw new IOException("An encoded string or byte array has the invalid length " + length + ".");

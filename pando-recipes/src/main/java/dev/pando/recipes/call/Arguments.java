@@ -1,14 +1,14 @@
-package dev.pando.recipes;
+package dev.pando.recipes.call;
 
 import org.jspecify.annotations.Nullable;
 
 /** Validates the arguments of the recipes' methods, so that a mistake fails the call before anything is sent. */
-final class Arguments {
+public final class Arguments {
     private static final int MAX_PAGE_ITEMS = 10_000;
 
     private Arguments() {}
 
-    static int pageLimit(int limit) {
+    public static int pageLimit(int limit) {
         if (limit < 1 || limit > MAX_PAGE_ITEMS) {
             throw new IllegalArgumentException(
                     "The limit of a page must be from 1 to " + MAX_PAGE_ITEMS + ", but was " + limit + ".");
@@ -17,7 +17,7 @@ final class Arguments {
     }
 
     /** @throws NullPointerException if the argument is null */
-    static <T> T required(@Nullable T argument, String name) {
+    public static <T> T required(@Nullable T argument, String name) {
         if (argument == null) {
             throw new NullPointerException("The argument '" + name + "' is null, but a value is required.");
         }
@@ -25,7 +25,7 @@ final class Arguments {
     }
 
     /** @throws IllegalArgumentException if the text has an unpaired surrogate, which UTF-8 cannot represent */
-    static String text(@Nullable String argument, String name) {
+    public static String text(@Nullable String argument, String name) {
         String text = required(argument, name);
         int index = 0;
         while (index < text.length()) {

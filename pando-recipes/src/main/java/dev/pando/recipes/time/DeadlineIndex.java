@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.time;
 
 import dev.pando.StateMachine;
 import java.util.TreeSet;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A state machine's deadlines, ordered by time and then by key. The index is derived from the state and is not part of
  * a snapshot. Not thread-safe.
  */
-final class DeadlineIndex<K extends Comparable<K>> {
+public final class DeadlineIndex<K extends Comparable<K>> {
     private final TreeSet<Deadline<K>> deadlines = new TreeSet<>();
 
     /** The time of the first deadline. It is cached because the runtime asks for it before each command. */
@@ -22,14 +22,14 @@ final class DeadlineIndex<K extends Comparable<K>> {
     }
 
     /** Adds a deadline, unless it is {@link Deadlines#NEVER}. */
-    void add(long atMs, K key) {
+    public void add(long atMs, K key) {
         if (atMs != Deadlines.NEVER) {
             deadlines.add(new Deadline<>(atMs, key));
             nextMs = Math.min(nextMs, atMs);
         }
     }
 
-    void remove(long atMs, K key) {
+    public void remove(long atMs, K key) {
         if (atMs != Deadlines.NEVER && deadlines.remove(new Deadline<>(atMs, key)) && atMs == nextMs) {
             nextMs = deadlines.isEmpty()
                     ? StateMachine.NO_DEADLINE
@@ -37,18 +37,18 @@ final class DeadlineIndex<K extends Comparable<K>> {
         }
     }
 
-    void clear() {
+    public void clear() {
         deadlines.clear();
         nextMs = StateMachine.NO_DEADLINE;
     }
 
     /** Returns the earliest deadline, or {@link StateMachine#NO_DEADLINE}, in constant time. */
-    long nextMs() {
+    public long nextMs() {
         return nextMs;
     }
 
     /** Returns the key of the earliest deadline if that deadline has been reached, otherwise null. */
-    @Nullable K firstDue(long nowMs) {
+    public @Nullable K firstDue(long nowMs) {
         return nextMs > nowMs || deadlines.isEmpty() ? null : deadlines.first().key();
     }
 }

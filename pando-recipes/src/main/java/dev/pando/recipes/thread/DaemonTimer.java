@@ -1,11 +1,11 @@
-package dev.pando.recipes;
+package dev.pando.recipes.thread;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 
 /** A timer on the real clock, which runs its tasks on the shared {@link RecipeThreads}. Thread-safe. */
-final class DaemonTimer implements LeaseTimer {
+public final class DaemonTimer implements LeaseTimer {
     private final RecipeThreads threads;
 
     /** The due tasks that may block. */
@@ -18,11 +18,11 @@ final class DaemonTimer implements LeaseTimer {
 
     private boolean isActive;
 
-    DaemonTimer() {
+    public DaemonTimer() {
         this(RecipeThreads.OF_PROCESS);
     }
 
-    DaemonTimer(RecipeThreads threads) {
+    public DaemonTimer(RecipeThreads threads) {
         this.threads = threads;
         this.due = new SerialTasks(threads::execute);
     }

@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.thread;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

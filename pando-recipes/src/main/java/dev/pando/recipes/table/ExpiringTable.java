@@ -1,11 +1,13 @@
-package dev.pando.recipes;
+package dev.pando.recipes.table;
 
 import dev.pando.recipes.table.PackedTree;
 import dev.pando.recipes.table.Row;
 import dev.pando.recipes.table.TreeView;
+import dev.pando.recipes.time.DeadlineIndex;
 import dev.pando.recipes.wire.ArrayOutput;
 import dev.pando.recipes.wire.BufferInput;
 import dev.pando.recipes.wire.ReadAhead;
+import dev.pando.recipes.wire.Wire;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> an immutable value type
  */
-final class ExpiringTable<V extends ExpiringTable.Expiring> {
+public final class ExpiringTable<V extends ExpiringTable.Expiring> {
     /** A value that weighs more, without its name, stays an object, because packing it would save little memory. */
     private static final int MAX_PACKED_WEIGHT = 416;
 
@@ -33,13 +35,13 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     private static final int FORMAT = 1;
 
     /** A value that can expire. */
-    interface Expiring {
-        /** Returns the expiry in replicated time, or {@link Deadlines#NEVER} if the value does not expire. */
+    public interface Expiring {
+        /** Returns the expiry in replicated time, or {@code Deadlines.NEVER} if the value does not expire. */
         long expiresAtMs();
     }
 
     /** The encoding of a value. */
-    interface ValueFormat<V> {
+    public interface ValueFormat<V> {
         void write(V value, DataOutput out) throws IOException;
 
         V read(DataInput in) throws IOException;
@@ -65,26 +67,26 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     private long bytes;
 
     /** @param weigher returns the heap charged for a name and its value */
-    ExpiringTable(ValueFormat<V> format, ToLongBiFunction<String, V> weigher) {
+    public ExpiringTable(ValueFormat<V> format, ToLongBiFunction<String, V> weigher) {
         this.weigher = weigher;
         this.format = format;
     }
 
-    @Nullable V find(String name) {
+    public @Nullable V find(String name) {
         Row row = rows.find(encode(name, null));
         return row == null ? null : decode(row);
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** Sets a name's value, and returns the previous one. */
-    @Nullable V put(String name, V value) {
+    public @Nullable V put(String name, V value) {
         V before = store(encode(name, value), weigher.applyAsLong(name, value));
         deadlines.add(value.expiresAtMs(), name);
         return before;
@@ -98,7 +100,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     /** Removes a name, and returns its value. */
-    @Nullable V remove(String name) {
+    public @Nullable V remove(String name) {
         Row row = rows.remove(encode(name, null));
         return row == null ? null : removed(row);
     }
@@ -140,11 +142,11 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     /** Visits the names from {@code first} on, inclusive and in ascending order, until the visitor returns false. */
-    void scan(String first, BiPredicate<String, V> visitor) {
+    public void scan(String first, BiPredicate<String, V> visitor) {
         rows.scan(encode(first, null), row -> visitor.test(row.key(), decode(row)));
     }
 
-    long nextDeadlineMs() {
+    public long nextDeadlineMs() {
         return deadlines.nextMs();
     }
 
@@ -153,7 +155,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
      *
      * @param expired called for each value after its removal
      */
-    void expire(long nowMs, BiConsumer<String, V> expired) {
+    public void expire(long nowMs, BiConsumer<String, V> expired) {
         for (String name = deadlines.firstDue(nowMs); name != null; name = deadlines.firstDue(nowMs)) {
             V value = remove(name);
             if (value == null) {
@@ -164,16 +166,16 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     /** Returns a point-in-time view that any thread may write, once. */
-    View<V> view() {
+    public View<V> view() {
         return new View<>(format, rows.view(), size);
     }
 
     /** A point-in-time view of the table. */
-    record View<V>(ValueFormat<V> format, TreeView rows, int size) {
+    public record View<V>(ValueFormat<V> format, TreeView rows, int size) {
 
         /** Writes the values. Equal content produces identical bytes, regardless of insertion order. */
         @SuppressWarnings("unchecked") // only values of type V are attached
-        void writeTo(OutputStream out) throws IOException {
+        public void writeTo(OutputStream out) throws IOException {
             DataOutputStream data = new DataOutputStream(out);
             data.writeByte(FORMAT);
             Wire.writeNumber(data, size);
@@ -182,7 +184,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     /** Replaces the content with what a view wrote. The names may be in any order. */
-    void restore(InputStream in) throws IOException {
+    public void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
         if (written != FORMAT) {

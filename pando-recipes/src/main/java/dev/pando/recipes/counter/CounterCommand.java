@@ -1,11 +1,13 @@
-package dev.pando.recipes;
+package dev.pando.recipes.counter;
 
+import dev.pando.recipes.call.NewerFeature;
+import dev.pando.recipes.wire.CompactCodec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/** The commands and queries of a {@link ReplicatedCounter}. */
-sealed interface CounterCommand {
+/** The commands and queries of a {@code ReplicatedCounter}. */
+public sealed interface CounterCommand {
     CompactCodec<CounterCommand> CODEC = new Format();
 
     record Add(long delta) implements CounterCommand {}
@@ -17,15 +19,15 @@ sealed interface CounterCommand {
 
     /** The result of a command or query. */
     record Result(boolean done, long value) {
-        static final CompactCodec<Result> CODEC = new CompactCodec<>() {
+        public static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
-            void write(Result result, DataOutput out) throws IOException {
+            protected void write(Result result, DataOutput out) throws IOException {
                 out.writeBoolean(result.done);
                 out.writeLong(result.value);
             }
 
             @Override
-            Result read(DataInput in) throws IOException {
+            protected Result read(DataInput in) throws IOException {
                 return new Result(in.readBoolean(), in.readLong());
             }
         };
@@ -36,7 +38,7 @@ sealed interface CounterCommand {
         private Format() {}
 
         @Override
-        void write(CounterCommand command, DataOutput out) throws IOException {
+        protected void write(CounterCommand command, DataOutput out) throws IOException {
             if (command instanceof Add add) {
                 out.writeByte('a');
                 out.writeLong(add.delta());
@@ -50,7 +52,7 @@ sealed interface CounterCommand {
         }
 
         @Override
-        CounterCommand read(DataInput in) throws IOException {
+        protected CounterCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
                 case 'a' -> new Add(in.readLong());

@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.quota;
 
 import dev.pando.Usage;
 import java.io.DataInput;
@@ -6,20 +6,20 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * A command that changes a recipe's size limit, its {@link Quota}. A recipe stores a default quota, and an explicit one
+ * A command that changes a recipe's size limit, its {@code Quota}. A recipe stores a default quota, and an explicit one
  * that overrides the default. Needs protocol level 3.
  *
  * @param isDefault whether it changes the default quota, and not the explicit one
  * @param bytes the quota, or {@link #UNSET}
  */
-record QuotaChange(boolean isDefault, long bytes) {
-    static final long UNSET = -1;
+public record QuotaChange(boolean isDefault, long bytes) {
+    public static final long UNSET = -1;
 
     /** The command type in every recipe's format. */
-    static final char TYPE = 'Q';
+    public static final char TYPE = 'Q';
 
     /** Names the change for the audit log. */
-    String describe() {
+    public String describe() {
         String subject = isDefault ? "default quota" : "quota";
         if (bytes < 0) {
             return "reset " + subject;
@@ -27,14 +27,14 @@ record QuotaChange(boolean isDefault, long bytes) {
         return "set " + subject + " to " + (bytes == Usage.UNLIMITED ? "unlimited" : bytes + " bytes");
     }
 
-    void write(DataOutput out) throws IOException {
+    public void write(DataOutput out) throws IOException {
         out.writeByte(TYPE);
         out.writeBoolean(isDefault);
         out.writeLong(bytes);
     }
 
     /** Reads what follows the type. */
-    static QuotaChange read(DataInput in) throws IOException {
+    public static QuotaChange read(DataInput in) throws IOException {
         return new QuotaChange(in.readBoolean(), in.readLong());
     }
 }

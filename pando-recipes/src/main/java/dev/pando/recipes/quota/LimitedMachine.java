@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.quota;
 
 import dev.pando.Codec;
 import dev.pando.QueryType;
@@ -6,6 +6,7 @@ import dev.pando.Queryable;
 import dev.pando.QuotaExceededException;
 import dev.pando.StateMachine;
 import dev.pando.Usage;
+import dev.pando.recipes.wire.CompactCodec;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -17,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The base class of the recipes' state machines that have a {@link Quota}. A subclass reports its size, and calls
+ * The base class of the recipes' state machines that have a {@code Quota}. A subclass reports its size, and calls
  * {@link #requireCapacity} before it grows. Runs on the state machine thread.
  *
  * <p>The size decides whether a write is rejected. All members and releases must therefore compute it in the same way.
@@ -26,55 +27,55 @@ import java.util.Optional;
  * <i>content</i> with its own format number. While the wrapper is not needed, the content is written alone, so that
  * older releases can read it.
  */
-abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<String, Usage> {
+public abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<String, Usage> {
     /** The query for the size and the quota. Its argument is ignored. */
-    static final QueryType<String, Usage> USAGE = new QueryType<>(Codec.strings(), new CompactCodec<>() {
+    public static final QueryType<String, Usage> USAGE = new QueryType<>(Codec.strings(), new CompactCodec<>() {
         @Override
-        void write(Usage usage, DataOutput out) throws IOException {
+        protected void write(Usage usage, DataOutput out) throws IOException {
             out.writeLong(usage.bytes());
             out.writeLong(usage.quotaBytes());
             out.writeBoolean(usage.isDefaultQuota());
         }
 
         @Override
-        Usage read(DataInput in) throws IOException {
+        protected Usage read(DataInput in) throws IOException {
             return new Usage(in.readLong(), in.readLong(), in.readBoolean());
         }
     });
 
     /** The heap charged for a key or item, apart from its text and value. */
-    static final int ENTRY_BYTES = 160;
+    public static final int ENTRY_BYTES = 160;
 
     private static final int FORMAT_WITH_QUOTA = 3;
 
     private final String noun;
 
-    /** The quota from {@link Quota#set}, which overrides the default quota. */
+    /** The quota from {@code Quota.set}, which overrides the default quota. */
     private long explicitBytes = QuotaChange.UNSET;
 
     private long defaultBytes = QuotaChange.UNSET;
 
     /** @param noun what error messages call the recipe */
-    LimitedMachine(String noun) {
+    protected LimitedMachine(String noun) {
         this.noun = noun;
     }
 
     /** Returns the size of the state, in constant time. */
-    abstract long bytes();
+    protected abstract long bytes();
 
     /** Returns a view of the state without its quotas. */
-    abstract View contentView();
+    protected abstract View contentView();
 
-    abstract void restoreContent(InputStream in) throws IOException;
+    protected abstract void restoreContent(InputStream in) throws IOException;
 
     /**
      * Returns whether the snapshot needs format 3 even without a quota, because older releases cannot read the content.
      */
-    boolean needsFormatThree() {
+    protected boolean needsFormatThree() {
         return false;
     }
 
-    final void change(QuotaChange change) {
+    protected final void change(QuotaChange change) {
         if (change.isDefault()) {
             defaultBytes = change.bytes();
         } else {
@@ -97,11 +98,11 @@ abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<Str
         return defaultBytes >= 0;
     }
 
-    final boolean hasCapacity(long growthBytes) {
+    protected final boolean hasCapacity(long growthBytes) {
         return growthBytes <= 0 || bytes() + growthBytes <= quotaBytes();
     }
 
-    final void requireCapacity(long growthBytes) {
+    protected final void requireCapacity(long growthBytes) {
         if (!hasCapacity(growthBytes)) {
             throw new QuotaExceededException("The " + noun + " takes " + bytes() + " bytes, and this write needs "
                     + growthBytes + " more, but its " + (hasExplicitQuota() ? "" : "default ") + "quota is "

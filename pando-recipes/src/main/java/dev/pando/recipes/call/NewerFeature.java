@@ -1,4 +1,4 @@
-package dev.pando.recipes;
+package dev.pando.recipes.call;
 
 import dev.pando.NotDoneException;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * <p>The released members report these rejections as a plain {@link NotDoneException}, so only the text identifies
  * them.
  */
-enum NewerFeature {
+public enum NewerFeature {
     DEAD_LETTERS("dead letters"),
     QUOTAS("quotas"),
     LOCK_LISTING("listing of locks"),
@@ -39,11 +39,11 @@ enum NewerFeature {
     }
 
     /** Returns the failure of a codec that reads an unknown command type. Later releases recognize its text. */
-    static IOException unknownCommandType(String recipe, int type) {
+    public static IOException unknownCommandType(String recipe, int type) {
         return new IOException(UNKNOWN_TYPE.formatted(recipe) + " " + type + ".");
     }
 
-    <T> T call(Supplier<T> call) {
+    public <T> T call(Supplier<T> call) {
         try {
             return call.get();
         } catch (NotDoneException e) {
@@ -52,7 +52,7 @@ enum NewerFeature {
     }
 
     /** Like {@link #call}, for a call in flight. Cancelling the returned future cancels the call. */
-    <T> CompletableFuture<T> callAsync(CompletableFuture<T> call) {
+    public <T> CompletableFuture<T> callAsync(CompletableFuture<T> call) {
         CompletableFuture<T> result = call.exceptionallyCompose(failure -> {
             if (Calls.cause(failure) instanceof NotDoneException rejection) {
                 return CompletableFuture.failedFuture(explained(rejection));
