@@ -6,21 +6,17 @@ import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
-import dev.pando.transport.Principal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
  * Wraps an inbound connection at protocol level 1, and rewrites outgoing packets into what that level can express. Used
  * on the threads that use the wrapped connection.
  */
-final class LevelOneConnection implements Connection {
-    private final Connection connection;
-
+final class LevelOneConnection extends ForwardingConnection {
     LevelOneConnection(Connection connection) {
-        this.connection = connection;
+        super(connection);
     }
 
     @Override
@@ -89,30 +85,5 @@ final class LevelOneConnection implements Connection {
     /** @param end the sequence number after the run */
     private static boolean sendRun(long session, long end, List<byte[]> run, Predicate<Packet> sender) {
         return run.isEmpty() || sender.test(new Packet.CommandResults(session, end - run.size(), run));
-    }
-
-    @Override
-    public void flush() {
-        connection.flush();
-    }
-
-    @Override
-    public long queuedBytes() {
-        return connection.queuedBytes();
-    }
-
-    @Override
-    public String remoteAddress() {
-        return connection.remoteAddress();
-    }
-
-    @Override
-    public Optional<Principal> principal() {
-        return connection.principal();
-    }
-
-    @Override
-    public void close() {
-        connection.close();
     }
 }

@@ -2,16 +2,18 @@ package dev.pando.runtime.node;
 
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
-import dev.pando.transport.Principal;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A client or member at protocol level 2 or 3 cannot decode the versions of state machines, which level 4 adds to a
- * status response. This record wraps the inbound connection from such a peer, and removes those fields from each status
+ * status response. This class wraps the inbound connection from such a peer, and removes those fields from each status
  * that is sent. Used on the threads that use the wrapped connection.
  */
-record UnversionedConnection(Connection connection) implements Connection {
+final class UnversionedConnection extends ForwardingConnection {
+    UnversionedConnection(Connection connection) {
+        super(connection);
+    }
+
     @Override
     public boolean send(long group, Packet packet) {
         return connection.send(group, rewrite(packet));
@@ -44,32 +46,7 @@ record UnversionedConnection(Connection connection) implements Connection {
     }
 
     @Override
-    public void flush() {
-        connection.flush();
-    }
-
-    @Override
-    public long queuedBytes() {
-        return connection.queuedBytes();
-    }
-
-    @Override
     public long transferProgress() {
         return connection.transferProgress();
-    }
-
-    @Override
-    public String remoteAddress() {
-        return connection.remoteAddress();
-    }
-
-    @Override
-    public Optional<Principal> principal() {
-        return connection.principal();
-    }
-
-    @Override
-    public void close() {
-        connection.close();
     }
 }
