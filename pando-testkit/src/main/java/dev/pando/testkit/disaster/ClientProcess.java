@@ -19,7 +19,8 @@ import java.util.Set;
 
 /**
  * A simulated process that connects to hosts with the production client code. It plays either an application (see
- * {@link Traffic}) or one run of the CLI (see {@link Commands}), and occupies a client machine until {@link #exit}.
+ * {@link FleetTraffic}) or one run of the CLI (see {@link FleetCommands}), and occupies a client machine until
+ * {@link #exit}.
  */
 final class ClientProcess {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -35,7 +36,7 @@ final class ClientProcess {
     private final Map<String, ThreadlessClient> groups = new HashMap<>();
 
     /** Starts the process. {@code via} are the addresses of the hosts that it contacts first. */
-    ClientProcess(Site site, List<String> via) {
+    ClientProcess(FleetSite site, List<String> via) {
         this.via = via;
         this.machine = site.idleClientMachine();
         this.process = machine.startHost(HostOptions.defaults().threads(1), new HostObserver() {});
@@ -44,7 +45,7 @@ final class ClientProcess {
 
     /**
      * Creates an event loop. Its failure handler is empty because the machine already reports failures to the
-     * {@link Site}.
+     * {@link FleetSite}.
      */
     private EventLoop newLoop() {
         return process.loop(LoopKind.RAFT, "client", failure -> {});

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /**
  * Losing data is no bug if the operator has asked for it, for example by deleting a group. This class records the
  * destructive commands that the simulated operator has confirmed, and the clusters that each command covers.
- * {@link Commands} adds them, and the checks consult them before they report a violation.
+ * {@link FleetCommands} adds them, and the checks consult them before they report a violation.
  */
 final class Confirmations {
     private final Map<ClusterId, ClusterFacts> clusters;

@@ -13,7 +13,7 @@ final class Contacts {
     /** Earlier than every real time. */
     private static final long UNDISTURBED = -1;
 
-    private final Site site;
+    private final FleetSite site;
 
     /** When a link was last cut, or one of its ends paused. */
     private final Map<Link, Long> disturbedNanos = new HashMap<>();
@@ -22,7 +22,7 @@ final class Contacts {
 
     private record Link(OperatedHost from, OperatedHost to) {}
 
-    Contacts(Site site) {
+    Contacts(FleetSite site) {
         this.site = site;
     }
 

@@ -16,7 +16,7 @@ enum Declaration {
      * Returns the declaration of this run's operator. It is the same in each recovery of a run, because giving up the old
      * hosts once would excuse most stops in the later recoveries.
      */
-    static Declaration ofRun(Site site) {
+    static Declaration ofRun(FleetSite site) {
         return site.world
                 .newRandom("declaration")
                 .oneOf(List.of(NOTHING, NOTHING, NOTHING, CLONE, GIVE_UP_FIRST, GIVE_UP_LATER));

@@ -27,7 +27,7 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
      * recovery.
      */
     void plan(OperatedHost survivor, long lastsNanos) {
-        Site site = tools.site();
+        FleetSite site = tools.site();
         List<OperatedHost> lost = victims(survivor);
         boolean isOnlyCutOff = random.happens(ONLY_CUT_OFF_PER_MILLE);
         if (isOnlyCutOff) {
@@ -76,7 +76,7 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
     }
 
     private void planRecovery(OperatedHost survivor, List<OperatedHost> lost) {
-        Site site = tools.site();
+        FleetSite site = tools.site();
         HostRecovery.Request request = randomRequest(lost);
         for (OperatedHost host : site.hosts(candidate -> candidate.isSupervised() && !lost.contains(candidate))) {
             steps.usually(() -> {
@@ -85,7 +85,7 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
                 return completedFuture(true);
             });
         }
-        Commands commands = tools.commands().via(survivor);
+        FleetCommands commands = tools.commands().via(survivor);
         Declaration declaration = Declaration.ofRun(site);
         boolean givesUpFirst = declaration == Declaration.GIVE_UP_FIRST;
         steps.usually(givesUpFirst ? commands::rebuildFleetAndGiveUpOld : commands::rebuildFleet);
@@ -94,8 +94,8 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
         }
         boolean cleansUp = random.happens(CLEANS_UP_PER_MILLE);
         if (cleansUp) {
-            steps.usually(() -> Async.forAll(Site.addresses(lost), commands::drain));
-            steps.usually(() -> Async.forAll(Site.addresses(lost), commands::removeHost));
+            steps.usually(() -> Async.forAll(FleetSite.addresses(lost), commands::drain));
+            steps.usually(() -> Async.forAll(FleetSite.addresses(lost), commands::removeHost));
         }
         steps.usually(() -> commands.ensure(site.groups, /* replicas= */ 1));
     }
@@ -109,6 +109,6 @@ record Disaster(Tools tools, Procedure steps, SeededRandom random) {
             omittedGroups = Set.of(group);
         }
         boolean includesShared = random.nextBoolean(); // also recovers groups that have several surviving voters
-        return new HostRecovery.Request(Site.addresses(lost), omittedGroups, includesShared);
+        return new HostRecovery.Request(FleetSite.addresses(lost), omittedGroups, includesShared);
     }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * not blame Pando for data that the operator has destroyed.
  */
 final class Disks {
-    private final Site site;
+    private final FleetSite site;
     private final Oracle oracle;
     private final LastCopyCheck lastCopies;
     private final SeededRandom clusterIds;
@@ -45,7 +45,7 @@ final class Disks {
         void run() throws IOException;
     }
 
-    Disks(Site site, Oracle oracle, LastCopyCheck lastCopies) {
+    Disks(FleetSite site, Oracle oracle, LastCopyCheck lastCopies) {
         this.site = site;
         this.oracle = oracle;
         this.lastCopies = lastCopies;

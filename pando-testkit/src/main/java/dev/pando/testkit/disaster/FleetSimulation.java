@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 
 import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.runtime.local.LocalMember;
@@ -33,11 +33,11 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     private static final int RETURNS_AT_THE_END_PER_MILLE = 700;
     private static final long FORMATION_NANOS = 30 * SECOND;
 
-    private final Site site;
+    private final FleetSite site;
     private final Oracle oracle;
     private final LastCopyCheck lastCopies;
     private final StopCauses stopCauses;
-    private final Traffic traffic;
+    private final FleetTraffic traffic;
     private final Tools tools;
     private final List<Procedure> procedures = new ArrayList<>();
 
@@ -49,14 +49,14 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     }
 
     public FleetSimulation(World world, int groups, SituationCounter reached, Listener listener) {
-        site = new Site(world, groups, reached, listener);
+        site = new FleetSite(world, groups, reached, listener);
         oracle = new Oracle(site);
         lastCopies = new LastCopyCheck(site, oracle);
         stopCauses = new StopCauses(site, oracle);
-        traffic = new Traffic(site, new ResponseChecks(site, oracle));
+        traffic = new FleetTraffic(site, new ResponseChecks(site, oracle));
         tools = new Tools(
                 site,
-                new Commands(site, oracle, List.of()),
+                new FleetCommands(site, oracle, List.of()),
                 new Disks(site, oracle, lastCopies),
                 new Backups(),
                 new ArrayList<>());
@@ -129,7 +129,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
     private void create(String group, int replicas) {
         List<String> via = List.of(site.hosts().get(0).address());
         boolean isCreated = site.await(tools.commands().via(via).ensure(List.of(group), replicas));
-        boolean isWritten = site.await(traffic.callAsNewClient(via, group, Traffic.Access.WRITE));
+        boolean isWritten = site.await(traffic.callAsNewClient(via, group, FleetTraffic.Access.WRITE));
         if (!isCreated || !isWritten) {
             throw new Violation("Liveness", group + " cannot be created and written although nothing has failed");
         }
@@ -155,7 +155,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         } while (site.now() < endNanos && runsTwoClustersOfOneName());
         traffic.stop();
         for (String group : site.groups) {
-            site.hosts().forEach(host -> traffic.callMember(host, group, Traffic.Access.READ));
+            site.hosts().forEach(host -> traffic.callMember(host, group, FleetTraffic.Access.READ));
         }
         site.pass(SECOND / 2);
     }
@@ -196,7 +196,7 @@ public final class FleetSimulation implements OperatorFaults.Operator {
         List<OperatedHost> inFleets = site.hosts(host -> host.isUp() && host.directory.fleet != null);
         if (!inFleets.isEmpty()) {
             OperatedHost entry = site.world.newRandom("way out").oneOf(inFleets);
-            new WayOut(tools, traffic, entry).follow();
+            new FleetWayOut(tools, traffic, entry).follow();
             new LateNews(tools, traffic).check(entry);
         }
         lastCopies.check();

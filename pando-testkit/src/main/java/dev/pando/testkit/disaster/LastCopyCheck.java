@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 
 import dev.pando.testkit.fault.OperatorCheck;
 import java.util.LinkedHashMap;
@@ -13,13 +13,13 @@ import java.util.Map;
 final class LastCopyCheck {
     private static final long INTERVAL_NANOS = 2 * SECOND;
 
-    private final Site site;
+    private final FleetSite site;
     private final Oracle oracle;
 
     /** A host of each cluster that was on disk at the last check. */
     private Map<ClusterFacts, OperatedHost> holders = Map.of();
 
-    LastCopyCheck(Site site, Oracle oracle) {
+    LastCopyCheck(FleetSite site, Oracle oracle) {
         this.site = site;
         this.oracle = oracle;
     }

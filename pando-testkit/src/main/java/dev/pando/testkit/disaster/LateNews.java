@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 
 import dev.pando.Peer;
 import dev.pando.core.membership.ClusterId;
@@ -36,9 +36,9 @@ final class LateNews {
 
     private static final int MAX_REPLICAS = 3;
 
-    private final Site site;
+    private final FleetSite site;
     private final Tools tools;
-    private final Traffic traffic;
+    private final FleetTraffic traffic;
     private final SeededRandom random;
 
     /** A group's only replica, and the other hosts of its fleet. */
@@ -55,7 +55,7 @@ final class LateNews {
         }
     }
 
-    LateNews(Tools tools, Traffic traffic) {
+    LateNews(Tools tools, FleetTraffic traffic) {
         this.site = tools.site();
         this.tools = tools;
         this.traffic = traffic;
@@ -112,7 +112,7 @@ final class LateNews {
 
     /** Gives the group's name to a new cluster while the host is cut off. Returns whether that has succeeded. */
     private boolean cutOffAndRecreate(Target target) {
-        Commands commands = tools.commands().via(target.others().get(0));
+        FleetCommands commands = tools.commands().via(target.others().get(0));
         site.cutOff(List.of(target.host()));
         boolean isDeleted = site.await(commands.delete(target.group(), Optional.empty()));
         if (!isDeleted) {
@@ -148,7 +148,7 @@ final class LateNews {
 
     /** Drains the host if the other hosts can hold all replicas. Otherwise adds a replica to the group. */
     private CompletableFuture<Boolean> changeMembers(Target target) {
-        Commands commands = tools.commands().via(target.others().get(0));
+        FleetCommands commands = tools.commands().via(target.others().get(0));
         if (target.others().size() >= MAX_REPLICAS) {
             return commands.drain(target.host().address());
         }
@@ -157,7 +157,7 @@ final class LateNews {
 
     private boolean writeElsewhere(Target target) {
         return site.await(
-                traffic.callAsNewClient(Site.addresses(target.others()), target.group(), Traffic.Access.WRITE));
+                traffic.callAsNewClient(FleetSite.addresses(target.others()), target.group(), FleetTraffic.Access.WRITE));
     }
 
     /** @param change what has happened to the group, for the violation's message */
@@ -176,7 +176,7 @@ final class LateNews {
         if (hasStopped) {
             return;
         }
-        boolean isServed = site.await(traffic.callMember(host, target.group(), Traffic.Access.READ));
+        boolean isServed = site.await(traffic.callMember(host, target.group(), FleetTraffic.Access.READ));
         if (isServed) {
             throw OperatorCheck.NO_SILENT_LOSS.violation(host + " still serves its outdated replica of "
                     + target.group() + ", although it can reach " + informed + ", which knows that the group "

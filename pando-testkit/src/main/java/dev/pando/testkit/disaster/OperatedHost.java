@@ -39,7 +39,7 @@ final class OperatedHost {
     static final Path DATA = Path.of("/data");
 
     private static final RaftOptions OPTIONS =
-            Raft.options().electionTimeout(Site.ELECTION_TIMEOUT).dataDir(DATA);
+            Raft.options().electionTimeout(FleetSite.ELECTION_TIMEOUT).dataDir(DATA);
     private static final HostOptions HOST_OPTIONS =
             HostOptions.defaults().threads(2).diskThreads(2);
 
@@ -51,7 +51,7 @@ final class OperatedHost {
     /** Whether a recovery or a rebuild has given up this disk, which has not run since. */
     boolean isDeclaredLost;
 
-    private final Site site;
+    private final FleetSite site;
 
     /** The log of each group's latest replica. */
     private final Map<String, LogStore> logs = new HashMap<>();
@@ -65,14 +65,14 @@ final class OperatedHost {
     private boolean isSupervised;
     private long startNanos;
 
-    OperatedHost(Site site) {
+    OperatedHost(FleetSite site) {
         this.site = site;
         this.machine = site.world.machine(new Callbacks());
     }
 
     /** Sets the hosts with which this one forms a fleet, from its next start. */
     void setPeers(List<OperatedHost> peers) {
-        options = options.peers(Site.addresses(peers));
+        options = options.peers(FleetSite.addresses(peers));
     }
 
     /** Sets the host whose fleet this one joins, from its next start. */

@@ -30,7 +30,7 @@ final class OperatorAction {
     private static final long FIRST_OPERATION_ID = 1;
 
     private final Tools tools;
-    private final Site site;
+    private final FleetSite site;
     private final Disks disks;
     private final Procedure steps;
     private final SeededRandom random;
@@ -45,7 +45,7 @@ final class OperatorAction {
     private final OperatedHost runningHost;
 
     private final String group;
-    private final Commands commands;
+    private final FleetCommands commands;
 
     OperatorAction(Tools tools, Procedure steps, SeededRandom random, long lastsNanos) {
         this.tools = tools;
@@ -59,7 +59,7 @@ final class OperatorAction {
         this.group = random.oneOf(site.groups);
         boolean isViaAllHosts = random.happens(VIA_ALL_HOSTS_PER_MILLE);
         List<OperatedHost> via = isViaAllHosts ? site.hosts() : List.of(runningHost);
-        this.commands = tools.commands().via(Site.addresses(via));
+        this.commands = tools.commands().via(FleetSite.addresses(via));
     }
 
     /** Chooses the action, and adds its steps to the procedure. */
@@ -236,7 +236,7 @@ final class OperatorAction {
     /** Returns a request to recover all groups that declares every other host lost. */
     private HostRecovery.Request losingAllBut(List<OperatedHost> survivors) {
         List<OperatedHost> lost = site.hosts(candidate -> !survivors.contains(candidate));
-        return new HostRecovery.Request(Site.addresses(lost), /* except= */ Set.of(), /* includesShared= */ true);
+        return new HostRecovery.Request(FleetSite.addresses(lost), /* except= */ Set.of(), /* includesShared= */ true);
     }
 
     private void takeCopies() {
@@ -282,7 +282,7 @@ final class OperatorAction {
             oldest.forEach(image -> disks.install(image, image.source()));
             oldest.forEach(image -> image.source().start());
         });
-        steps.usually(() -> commands.via(Site.addresses(site.hosts())).removeHost(host.address()));
+        steps.usually(() -> commands.via(FleetSite.addresses(site.hosts())).removeHost(host.address()));
         steps.waitFor(lastsNanos / 2);
         steps.then(host::start);
     }
@@ -345,8 +345,8 @@ final class OperatorAction {
             host.forgetOtherHosts();
             host.start();
         });
-        steps.command(() -> commands.via(host).ensure(List.of(Site.UNRELATED_GROUP), /* replicas= */ 1));
-        steps.command(() -> commands.via(Site.addresses(site.hosts())).ensure(site.groups, /* replicas= */ 1));
+        steps.command(() -> commands.via(host).ensure(List.of(FleetSite.UNRELATED_GROUP), /* replicas= */ 1));
+        steps.command(() -> commands.via(FleetSite.addresses(site.hosts())).ensure(site.groups, /* replicas= */ 1));
     }
 
     private void addHost() {

@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 
 import dev.pando.Fleet;
 import dev.pando.Peer;
@@ -46,13 +46,13 @@ final class Oracle {
     /** Whether the operator has ever given a host a disk from another fleet than its present one. */
     boolean hasUndoneFleetChange;
 
-    private final Site site;
+    private final FleetSite site;
     private final Map<ClusterId, ClusterFacts> clusters = new LinkedHashMap<>();
     private final Map<ClusterId, FleetFacts> fleets = new HashMap<>();
     private final Map<OperatedHost, HostWatch> watches = new HashMap<>();
     private BiConsumer<OperatedHost, String> onMember = (host, group) -> {};
 
-    Oracle(Site site) {
+    Oracle(FleetSite site) {
         this.site = site;
         this.confirmations = new Confirmations(clusters);
         this.contacts = new Contacts(site);
@@ -246,7 +246,7 @@ final class Oracle {
     }
 
     private Stream<String> allGroups() {
-        return Stream.concat(site.groups.stream(), Stream.of(Site.UNRELATED_GROUP));
+        return Stream.concat(site.groups.stream(), Stream.of(FleetSite.UNRELATED_GROUP));
     }
 
     private void sampleGroups(OperatedHost host) {

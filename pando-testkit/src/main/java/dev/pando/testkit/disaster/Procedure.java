@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.testkit.world.SeededRandom;
@@ -18,11 +18,11 @@ final class Procedure {
     private static final long MAX_BREAK_NANOS = SECOND;
     private static final int FORGOTTEN_PER_MILLE = 150;
 
-    private final Site site;
+    private final FleetSite site;
     private final SeededRandom random;
     private final Deque<Supplier<CompletableFuture<?>>> steps = new ArrayDeque<>();
 
-    Procedure(Site site, SeededRandom random) {
+    Procedure(FleetSite site, SeededRandom random) {
         this.site = site;
         this.random = random;
     }

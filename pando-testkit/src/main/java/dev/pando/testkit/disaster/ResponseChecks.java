@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * After a recovery or an operator's mistake, several Raft clusters may exist under one group name. This class checks
- * that each call of {@link Traffic} was served by the right cluster, with the right data. Every response lists all
+ * that each call of {@link FleetTraffic} was served by the right cluster, with the right data. Every response lists all
  * writes that its cluster has, so a write is checked like a linearizable read.
  *
  * <p>{@code NoSilentLoss} fails if a response lacks a write that was acknowledged before the call began.
@@ -22,7 +22,7 @@ import java.util.Set;
  * reason why Pando is to blame, or empty if it is not.
  */
 final class ResponseChecks {
-    private final Site site;
+    private final FleetSite site;
     private final Oracle oracle;
 
     /**
@@ -40,7 +40,7 @@ final class ResponseChecks {
             List<ClusterFacts> seenBefore,
             Map<ClusterFacts, BitSet> acknowledged) {}
 
-    ResponseChecks(Site site, Oracle oracle) {
+    ResponseChecks(FleetSite site, Oracle oracle) {
         this.site = site;
         this.oracle = oracle;
     }

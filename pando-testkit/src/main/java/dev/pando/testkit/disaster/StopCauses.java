@@ -25,13 +25,13 @@ final class StopCauses {
      */
     static final int MIN_SIGHTINGS = 3;
 
-    private final Site site;
+    private final FleetSite site;
     private final Oracle oracle;
 
     /** How often each stop has been found without a cause, by its description. */
     private final Map<String, Integer> sightings = new HashMap<>();
 
-    StopCauses(Site site, Oracle oracle) {
+    StopCauses(FleetSite site, Oracle oracle) {
         this.site = site;
         this.oracle = oracle;
     }

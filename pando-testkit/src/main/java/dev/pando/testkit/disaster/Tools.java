@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The collaborators that the simulated operator's procedures share: {@link Disaster}, {@link OperatorAction} and
- * {@link WayOut}.
+ * {@link FleetWayOut}.
  *
  * @param images the disk snapshots to which the operator may roll hosts back, oldest first
  */
-record Tools(Site site, Commands commands, Disks disks, Backups backups, List<Disks.Image> images) {
+record Tools(FleetSite site, FleetCommands commands, Disks disks, Backups backups, List<Disks.Image> images) {
     /** Takes a snapshot of a host's disk, and adds it to the images. */
     void keepImage(OperatedHost host) {
         Disks.Image image = disks.snapshot(host);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class FleetChecksTest {
     private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
     private final OperatedHost host = fleet.host(0);
-    private final Traffic traffic = new Traffic(fleet.site, new ResponseChecks(fleet.site, fleet.oracle));
+    private final FleetTraffic traffic = new FleetTraffic(fleet.site, new ResponseChecks(fleet.site, fleet.oracle));
 
     FleetChecksTest() {
         write();
@@ -73,7 +73,7 @@ final class FleetChecksTest {
     /** Writes through the host's member. Throws if a check rejects the response. */
     private void write() {
         fleet.passUntil(() -> host.member(GROUP).isPresent());
-        fleet.assertSucceeds(traffic.callMember(host, GROUP, Traffic.Access.WRITE));
+        fleet.assertSucceeds(traffic.callMember(host, GROUP, FleetTraffic.Access.WRITE));
     }
 
     /** Restarts the host with other files, without informing the oracle. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 final class FleetMembershipTest {
-    private static final long MILLISECOND = Site.SECOND / 1_000;
+    private static final long MILLISECOND = FleetSite.SECOND / 1_000;
 
     private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 final class NameRetentionTest {
-    private static final long MILLISECOND = Site.SECOND / 1_000;
+    private static final long MILLISECOND = FleetSite.SECOND / 1_000;
     private static final int MAX_WAIT_MS = 60_000;
 
     private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);

@@ -235,7 +235,7 @@ final class OldAndNewSideTest {
         OperatedHost copy = fleet.copyOf(a);
         stop(a, b, c);
         fleet.recover(copy, b, c);
-        Commands commands = fleet.via(copy);
+        FleetCommands commands = fleet.via(copy);
         fleet.assertSucceeds(givesUpOld ? commands.rebuildFleetAndGiveUpOld() : commands.rebuildFleet());
         fleet.write(copy, 2);
         return copy;
@@ -271,7 +271,7 @@ final class OldAndNewSideTest {
             fleet.disks.giveUpOld(copy);
         }
         fleet.recover(copy, b, c);
-        Commands commands = fleet.via(copy);
+        FleetCommands commands = fleet.via(copy);
         fleet.assertSucceeds(
                 command.equals("rebuild-fleet") ? commands.rebuildFleetAndGiveUpOld() : commands.rebuildFleet());
         fleet.write(copy, 2);
@@ -621,7 +621,7 @@ final class OldAndNewSideTest {
         assertThat(fleet.troubles(a)).isEmpty();
         stop(a, b, c);
 
-        Commands commands = fleet.via(copy);
+        FleetCommands commands = fleet.via(copy);
         fleet.assertSucceeds(givesUpOld ? commands.giveUpOld() : commands.unfence(copy.address()));
 
         assertThat(fleet.read(copy)).isEqualTo("{1, 2}");

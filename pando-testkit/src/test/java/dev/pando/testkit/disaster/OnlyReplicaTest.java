@@ -121,10 +121,10 @@ final class OnlyReplicaTest {
         fleet.assertSucceeds(fleet.via(fleet.host(0)).removeHost(retired.address()));
         retired.forgetOtherHosts();
         retired.start();
-        fleet.assertSucceeds(fleet.via(retired).ensure(List.of(Site.UNRELATED_GROUP), /* replicas= */ 1));
+        fleet.assertSucceeds(fleet.via(retired).ensure(List.of(FleetSite.UNRELATED_GROUP), /* replicas= */ 1));
 
         fleet.assertSucceeds(
-                fleet.via(retired).via(Site.addresses(fleet.site.hosts())).ensure(List.of(GROUP), /* replicas= */ 1));
+                fleet.via(retired).via(FleetSite.addresses(fleet.site.hosts())).ensure(List.of(GROUP), /* replicas= */ 1));
 
         assertThat(fleet.read(retired)).isEqualTo("an error");
     }

@@ -101,7 +101,7 @@ final class OperatorMistakesTest {
         images.forEach(image -> fleet.disks.install(image, image.source()));
         fleet.passSeconds(3);
         others.forEach(OperatedHost::start);
-        fleet.site.pass(Site.SECOND / 5); // a brief contact, in which the others can learn of the adoption
+        fleet.site.pass(FleetSite.SECOND / 5); // a brief contact, in which the others can learn of the adoption
         survivor.stop();
         fleet.passSeconds(10);
         fleet.assertSucceeds(fleet.via(fleet.host(1)).adopt(GROUP, old));

@@ -48,7 +48,7 @@ final class RehearsalTest {
         fleet.connect(copy, bystander);
         copy.start();
         fleet.via(copy).rebuildFleetOutOfReach(copy);
-        fleet.passUntil(() -> !fleetOf(copy).equals(realFleet), Site.SECOND / 1_000);
+        fleet.passUntil(() -> !fleetOf(copy).equals(realFleet), FleetSite.SECOND / 1_000);
         fleet.disconnect(copy, bystander);
         bystander.stop();
         fleet.site.reconnect(List.of(bystander));

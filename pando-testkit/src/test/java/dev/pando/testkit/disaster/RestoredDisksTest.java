@@ -63,7 +63,7 @@ final class RestoredDisksTest {
         OperatedHost added = fleet.site.addHost();
         added.setJoin(fleet.host(0));
         added.start();
-        fleet.passUntil(() -> added.metadataMember().isPresent(), Site.SECOND / 1_000);
+        fleet.passUntil(() -> added.metadataMember().isPresent(), FleetSite.SECOND / 1_000);
         Disks.Image earlier = fleet.disks.snapshot(former);
         fleet.passSeconds(5);
         fleet.assertSucceeds(fleet.via(added).ensure(List.of(GROUP), /* replicas= */ 2));

@@ -26,15 +26,15 @@ import java.util.function.Function;
 final class ScriptedFleet {
     static final String GROUP = "g0";
 
-    private static final long TIMEOUT_NANOS = 90 * Site.SECOND;
-    private static final long CALL_TIMEOUT_NANOS = 10 * Site.SECOND;
+    private static final long TIMEOUT_NANOS = 90 * FleetSite.SECOND;
+    private static final long CALL_TIMEOUT_NANOS = 10 * FleetSite.SECOND;
 
     /** With these, {@link #assertThroughout} covers ten seconds. */
     private static final int SAMPLES = 1_000;
 
-    private static final long SAMPLE_NANOS = Site.SECOND / 100;
+    private static final long SAMPLE_NANOS = FleetSite.SECOND / 100;
 
-    final Site site;
+    final FleetSite site;
     final Disks disks;
     final LastCopyCheck lastCopies;
     final Oracle oracle;
@@ -53,7 +53,7 @@ final class ScriptedFleet {
                 events.add(machine + " " + event);
             }
         };
-        site = new Site(new World(/* seed= */ 1), /* groupCount= */ 1, new SituationCounter(situation -> {}), recorder);
+        site = new FleetSite(new World(/* seed= */ 1), /* groupCount= */ 1, new SituationCounter(situation -> {}), recorder);
         oracle = new Oracle(site);
         lastCopies = new LastCopyCheck(site, oracle);
         disks = new Disks(site, oracle, lastCopies);
@@ -101,16 +101,16 @@ final class ScriptedFleet {
     /** Throws unless the remedies end in a healthy fleet. */
     void followRemedies(OperatedHost entry) {
         Tools tools = new Tools(site, via(entry), disks, new Backups(), List.of());
-        new WayOut(tools, new Traffic(site, new ResponseChecks(site, oracle)), entry).follow();
+        new FleetWayOut(tools, new FleetTraffic(site, new ResponseChecks(site, oracle)), entry).follow();
     }
 
     /** Returns the operator's commands, sent through the host. */
-    Commands via(OperatedHost host) {
+    FleetCommands via(OperatedHost host) {
         return viaAll(host);
     }
 
-    Commands viaAll(OperatedHost... hosts) {
-        return new Commands(site, oracle, Site.addresses(List.of(hosts)));
+    FleetCommands viaAll(OperatedHost... hosts) {
+        return new FleetCommands(site, oracle, FleetSite.addresses(List.of(hosts)));
     }
 
     /** Lets time pass until the command ends, and asserts that it has succeeded. */
@@ -132,7 +132,7 @@ final class ScriptedFleet {
         disks.recover(
                 survivor,
                 new HostRecovery.Request(
-                        Site.addresses(List.of(lost)), /* except= */ Set.of(), /* includesShared= */ false));
+                        FleetSite.addresses(List.of(lost)), /* except= */ Set.of(), /* includesShared= */ false));
         survivor.start();
         passSeconds(5);
     }
@@ -153,7 +153,7 @@ final class ScriptedFleet {
 
     /** Returns the message with which the read of a new client of several hosts fails; empty if it succeeds. */
     String failureOfRead(OperatedHost... hosts) {
-        ClientProcess process = new ClientProcess(site, Site.addresses(List.of(hosts)));
+        ClientProcess process = new ClientProcess(site, FleetSite.addresses(List.of(hosts)));
         String message = site.await(process.group(GROUP)
                 .read(WriteSet.TYPE, WriteSet.QUERY, Consistency.LINEARIZABLE)
                 .handle((response, failure) -> failure == null ? "" : failure.getMessage()));
@@ -173,11 +173,11 @@ final class ScriptedFleet {
     }
 
     void passSeconds(int seconds) {
-        site.pass(seconds * Site.SECOND);
+        site.pass(seconds * FleetSite.SECOND);
     }
 
     void passUntil(BooleanSupplier condition) {
-        passUntil(condition, Site.SECOND / 2);
+        passUntil(condition, FleetSite.SECOND / 2);
     }
 
     /** @param stepNanos how often the condition is checked */

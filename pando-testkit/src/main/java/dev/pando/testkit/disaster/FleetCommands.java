@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param via the addresses of the hosts that a command contacts first, as in {@code --via}
  */
-record Commands(Site site, Oracle oracle, List<String> via) {
+record FleetCommands(FleetSite site, Oracle oracle, List<String> via) {
     private static final int PARALLEL_MOVES = 4;
     private static final List<String> NO_MORE_HOSTS = List.of();
     private static final Set<String> ALL_GROUPS = Set.of();
@@ -45,17 +45,17 @@ record Commands(Site site, Oracle oracle, List<String> via) {
     /** The operator interrupts a command after this time. Its operation continues. */
     private static final long TIMEOUT_NANOS = 8 * SECOND;
 
-    Commands via(List<String> addresses) {
-        return new Commands(site, oracle, addresses);
+    FleetCommands via(List<String> addresses) {
+        return new FleetCommands(site, oracle, addresses);
     }
 
-    Commands via(OperatedHost host) {
+    FleetCommands via(OperatedHost host) {
         return via(List.of(host.address()));
     }
 
     /** Lists the groups. The result is empty if the command fails. */
     CompletableFuture<Optional<GroupListing>> list() {
-        return launch("list", Commands::fetchListing).handle((listing, failure) -> Optional.ofNullable(listing));
+        return launch("list", FleetCommands::fetchListing).handle((listing, failure) -> Optional.ofNullable(listing));
     }
 
     private static CompletableFuture<GroupListing> fetchListing(FleetClient client) {
@@ -121,27 +121,27 @@ record Commands(Site site, Oracle oracle, List<String> via) {
 
     CompletableFuture<Boolean> merge(String host) {
         return runDestructive(
-                Confirmations.Kind.MERGE, Commands::coversNoCluster, "merge " + host, client -> client.repairs()
+                Confirmations.Kind.MERGE, FleetCommands::coversNoCluster, "merge " + host, client -> client.repairs()
                         .merge(host));
     }
 
     CompletableFuture<Boolean> unfence(String host) {
         return runDestructive(
-                Confirmations.Kind.UNFENCE, Commands::coversNoCluster, "unfence " + host, client -> client.repairs()
+                Confirmations.Kind.UNFENCE, FleetCommands::coversNoCluster, "unfence " + host, client -> client.repairs()
                         .unfence(host));
     }
 
     /** Declares that the hosts of this command's addresses continue. */
     CompletableFuture<Boolean> giveUpOld() {
         return runDestructive(
-                Confirmations.Kind.GIVE_UP_OLD, Commands::coversNoCluster, "give-up-old", client -> client.sides()
+                Confirmations.Kind.GIVE_UP_OLD, FleetCommands::coversNoCluster, "give-up-old", client -> client.sides()
                         .giveUpOld());
     }
 
     CompletableFuture<Boolean> rebuildFleetAndGiveUpOld() {
         return runDestructive(
                 Confirmations.Kind.GIVE_UP_OLD,
-                Commands::coversNoCluster,
+                FleetCommands::coversNoCluster,
                 "rebuild-fleet --give-up-old",
                 client -> client.rebuild(/* givesUpOld= */ true));
     }

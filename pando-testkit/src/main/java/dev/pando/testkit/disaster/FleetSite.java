@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A check does not throw, but reports to {@link #violated}. {@link #pass} and {@link #await}, which advance the
  * time, throw the first reported violation.
  */
-final class Site implements FaultTargets {
+final class FleetSite implements FaultTargets {
     static final long SECOND = 1_000_000_000;
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -49,7 +49,7 @@ final class Site implements FaultTargets {
     private @Nullable Violation violation;
     private int tasks;
 
-    Site(World world, int groupCount, SituationCounter reached, FleetSimulation.Listener listener) {
+    FleetSite(World world, int groupCount, SituationCounter reached, FleetSimulation.Listener listener) {
         this.world = world;
         this.groups =
                 IntStream.range(0, groupCount).mapToObj(number -> "g" + number).toList();

@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 
 import dev.pando.GroupListing;
 import dev.pando.Trouble;
@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * through every reachable host. Like a real operator, it knows only the listing, its backups, and which hosts are
  * permanently lost.
  */
-final class WayOut {
+final class FleetWayOut {
     private static final int MAX_ROUNDS = 150;
     private static final int MAX_ATTEMPTS = 3;
     private static final int HOSTS_PER_ATTEMPT = 3;
@@ -39,8 +39,8 @@ final class WayOut {
     private static final Pattern BELONGS_TO_HOST = Pattern.compile(".*directory belongs to host (\\S+)\\. .*");
 
     private final Tools tools;
-    private final Site site;
-    private final Traffic traffic;
+    private final FleetSite site;
+    private final FleetTraffic traffic;
     private final Map<Trouble.Remedy, Integer> attempts = new HashMap<>();
     private OperatedHost entry;
 
@@ -58,7 +58,7 @@ final class WayOut {
     private boolean isStuck;
 
     /** @param entry the host through which the operator lists the groups */
-    WayOut(Tools tools, Traffic traffic, OperatedHost entry) {
+    FleetWayOut(Tools tools, FleetTraffic traffic, OperatedHost entry) {
         this.tools = tools;
         this.site = tools.site();
         this.traffic = traffic;
@@ -194,8 +194,8 @@ final class WayOut {
         obstacle = "no trouble is listed, but a call to one of " + groups + " through one of " + hosts + " fails";
         List<CompletableFuture<Boolean>> calls = new ArrayList<>();
         for (String group : groups) {
-            calls.add(traffic.callAsNewClient(List.of(entry.address()), group, Traffic.Access.WRITE));
-            hosts.forEach(host -> calls.add(traffic.callAsNewClient(List.of(host), group, Traffic.Access.READ)));
+            calls.add(traffic.callAsNewClient(List.of(entry.address()), group, FleetTraffic.Access.WRITE));
+            hosts.forEach(host -> calls.add(traffic.callAsNewClient(List.of(host), group, FleetTraffic.Access.READ)));
         }
         List<Boolean> successes = site.await(Async.forAll(calls, call -> call));
         return !successes.contains(false);
@@ -218,7 +218,7 @@ final class WayOut {
         site.reached.reached(Situation.FLEET_REMEDY_APPLIED);
         Disks disks = tools.disks();
         String via = remedy.via().isEmpty() ? entry.address() : remedy.via();
-        Commands commands = tools.commands().via(List.of(via));
+        FleetCommands commands = tools.commands().via(List.of(via));
         String group = remedy.group();
         OperatedHost host = site.hostAt(remedy.host()).orElse(entry);
         switch (remedy.action()) {
@@ -255,7 +255,7 @@ final class WayOut {
     }
 
     /** If a rebalance fails again, too few hosts may remain for an earlier drain. Its error then advises adding one. */
-    private void rebalance(Commands commands, int attempt) {
+    private void rebalance(FleetCommands commands, int attempt) {
         boolean hasSucceeded = site.await(commands.rebalance());
         if (!hasSucceeded && attempt > 1) {
             tools.addHost(entry);
@@ -263,7 +263,7 @@ final class WayOut {
     }
 
     /** If the command fails again, the new side may have lost its quorum. The error and the manual then advise a rebuild. */
-    private void giveUpOld(Commands commands, int attempt) {
+    private void giveUpOld(FleetCommands commands, int attempt) {
         boolean hasSucceeded = site.await(commands.giveUpOld());
         if (!hasSucceeded && attempt > 1) {
             site.await(commands.rebuildFleetAndGiveUpOld());
@@ -280,7 +280,7 @@ final class WayOut {
     }
 
     /** If the merge fails and the fleets run copies of one directory, the error advises stopping one of those. */
-    private void merge(Commands commands, OperatedHost own, OperatedHost other) {
+    private void merge(FleetCommands commands, OperatedHost own, OperatedHost other) {
         boolean hasSucceeded = site.await(commands.merge(other.address()));
         if (hasSucceeded || own.directory.fleet == other.directory.fleet) {
             return;

@@ -1,6 +1,6 @@
 package dev.pando.testkit.disaster;
 
-import static dev.pando.testkit.disaster.Site.SECOND;
+import static dev.pando.testkit.disaster.FleetSite.SECOND;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.Consistency;
@@ -21,13 +21,13 @@ import java.util.concurrent.CompletableFuture;
  * <p>Calls may fail during a disaster. The future of a call therefore never fails, but says whether the call has
  * succeeded in time.
  */
-final class Traffic {
+final class FleetTraffic {
     private static final long MAX_INTERVAL_NANOS = SECOND / 2;
     private static final long TIMEOUT_NANOS = 3 * SECOND;
     private static final int LONG_LIVED_CLIENTS = 2;
     private static final int VIA_ALL_HOSTS_PER_MILLE = 300;
 
-    private final Site site;
+    private final FleetSite site;
     private final ResponseChecks checks;
     private final SeededRandom random;
     private final List<ClientProcess> longLived = new ArrayList<>();
@@ -40,7 +40,7 @@ final class Traffic {
         WRITE
     }
 
-    Traffic(Site site, ResponseChecks checks) {
+    FleetTraffic(FleetSite site, ResponseChecks checks) {
         this.site = site;
         this.checks = checks;
         this.random = site.world.newRandom("traffic");
@@ -112,7 +112,7 @@ final class Traffic {
 
     /** Returns the addresses of all hosts, or of one. */
     private List<String> randomAddresses() {
-        List<String> all = Site.addresses(site.hosts());
+        List<String> all = FleetSite.addresses(site.hosts());
         boolean isViaAllHosts = random.happens(VIA_ALL_HOSTS_PER_MILLE);
         if (isViaAllHosts) {
             return all;
