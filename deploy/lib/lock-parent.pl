@@ -5,7 +5,7 @@
 #
 #   command   waits until the JVM sends it the token and the arguments, then executes the program
 #   JVM       holds the lock, ends the command after a loss, and chooses the exit code; see LauncherChild.java
-#   witness   on a terminal, shows whether a signal went to the whole process group, and so to the command too
+#   probe     on a terminal, shows whether a signal went to the whole process group, and so to the command too
 #
 # Usage: lock-parent.pl --save-environment SHELL_PID
 #        lock-parent.pl JAVA ARGUMENT...
@@ -20,8 +20,8 @@ my $SIGNALLED = 128;
 # A signal that the caller ignores, as under nohup, stays ignored.
 my @HANDLED = grep { ($SIG{$_} // '') ne 'IGNORE' } qw(HUP INT QUIT ABRT USR1 USR2 ALRM TERM WINCH TSTP);
 
-my ($command, $jvm, $witness);    # process ids, undefined once the process has ended
-my ($from_command, $lock_held, $to_jvm, $to_witness, $from_witness);
+my ($command, $jvm, $probe);    # process ids, undefined once the process has ended
+my ($from_command, $lock_held, $to_jvm, $to_probe, $from_probe);
 my ($has_started, $was_interrupted, $exit_code);
 my @signals;                      # received, and not yet relayed
 
@@ -116,12 +116,12 @@ sub execute {
     fail("cannot run $_[0]", 127, not_found_hint($_[0]));
 }
 
-sub start_witness {
-    (my $requests, $to_witness) = new_pipe();
-    ($from_witness, my $responses) = new_pipe();
-    $witness = spawn(sub {
-        close $to_witness;
-        $0 = 'signal-witness';    # a signal that is sent to pando by name must miss this process
+sub start_probe {
+    (my $requests, $to_probe) = new_pipe();
+    ($from_probe, my $responses) = new_pipe();
+    $probe = spawn(sub {
+        close $to_probe;
+        $0 = 'signal-probe';    # a signal that is sent to pando by name must miss this process
         my %received;
         $SIG{$_} = sub { $received{ $_[0] } = 1 } for @HANDLED;
         while (my $signal = <$requests>) {
@@ -180,10 +180,10 @@ sub has_started {
 
 sub has_reached_command {
     my ($signal) = @_;
-    return 0 if !$witness;
-    kill 'CONT', $witness;    # it may have been stopped with its group
-    syswrite $to_witness, "$signal\n";
-    my $response = <$from_witness> // '';
+    return 0 if !$probe;
+    kill 'CONT', $probe;    # it may have been stopped with its group
+    syswrite $to_probe, "$signal\n";
+    my $response = <$from_probe> // '';
     return $response eq "1\n" && $command && getpgrp($command) == getpgrp;
 }
 
@@ -231,8 +231,8 @@ sub reap_children {
             kill 'CONT', $pid if $pid == ($jvm // 0);    # a stopped JVM neither renews the lock nor ends the command
         } elsif ($pid == ($command // 0)) {
             on_command_exit($code);
-        } elsif ($pid == ($witness // 0)) {
-            undef $witness;
+        } elsif ($pid == ($probe // 0)) {
+            undef $probe;
         } elsif ($pid == ($jvm // 0)) {
             undef $jvm;
             $exit_code = $code;
@@ -261,7 +261,7 @@ sub end_children {
         kill 'STOP', $command, -$command;
         select undef, undef, undef, 0.2;
     }
-    for my $pid (grep { defined } $command, $witness) {
+    for my $pid (grep { defined } $command, $probe) {
         my $killed = kill 'KILL', $pid, -$pid;
         waitpid $pid, 0 if $killed;
     }
@@ -275,7 +275,7 @@ restore_environment();
 reserve_standard_streams();
 POSIX::sigprocmask(SIG_SETMASK, POSIX::SigSet->new);
 my $has_terminal = open my $terminal, '<', '/dev/tty';
-start_witness() if $has_terminal;
+start_probe() if $has_terminal;
 start_jvm(start_command($has_terminal), @ARGV);
 relay_until_jvm_exits();
 end_children();
