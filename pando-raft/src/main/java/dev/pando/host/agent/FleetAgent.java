@@ -4,15 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.Fleet;
 import dev.pando.Member;
-import dev.pando.NoLeaderException;
 import dev.pando.RaftOptions;
 import dev.pando.access.HostCaller;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.host.agent.LocalFleet.Attachment;
 import dev.pando.host.fleet.controller.Controller;
 import dev.pando.host.fleet.controller.Mandate;
-import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.protocol.CallerScope;
@@ -30,7 +29,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -67,13 +65,14 @@ public final class FleetAgent implements Hosts {
     final Enrolment enrolment;
     final HostGuard guard;
     final CopyDetector copies;
-    final EmptyHosts emptyHosts;
+    private final EmptyHosts emptyHosts;
     final StandaloneRecoveries standaloneRecoveries;
     private final LostPeerDialler lostPeers;
     final StandaloneScreening standaloneScreening;
     final Activations activations = new Activations();
     final GroupChanges groupChanges;
 
+    private final LocalFleet local;
     private final HostRequests requests;
     private final HostCalls calls;
     private final ReconcileRounds rounds;
@@ -94,9 +93,6 @@ public final class FleetAgent implements Hosts {
 
     private final AtomicBoolean isWakeQueued = new AtomicBoolean();
 
-    /** Null unless the replica of the metadata group is running. Read by any thread. */
-    private volatile @Nullable Attachment attachment;
-
     /** Whether the host has tried to resume each replica since its start. */
     private volatile boolean hasResumed;
 
@@ -104,9 +100,6 @@ public final class FleetAgent implements Hosts {
     private @Nullable Controller controller;
 
     private boolean isTicking;
-
-    /** The components that last as long as one running replica of the metadata group. */
-    record Attachment(MetadataGroup group, Reconciler reconciler) {}
 
     public FleetAgent(FleetHost host, FleetHost.Resources resources, EventLoop loop) {
         this.host = host;
@@ -124,14 +117,15 @@ public final class FleetAgent implements Hosts {
         this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
         this.enrolment = new Enrolment(host, resources, this, async, screening, guard, this::saveMetadata);
+        this.local = new LocalFleet(resources, enrolment, guard);
         this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
-        this.startChecks = new StartChecks(this, requests, screening, lookForOriginal);
+        this.startChecks = new StartChecks(resources, enrolment, emptyHosts, standaloneScreening, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
         DirectCalls direct = new DirectCalls(host, resources, async, activations);
-        this.groupChanges = new GroupChanges(this, resources, async, enrolment, requests, direct);
-        this.rounds = new ReconcileRounds(this, enrolment, direct, former);
-        this.describer = new HostDescriber(this);
-        this.server = new FleetServer(this, describer);
+        this.groupChanges = new GroupChanges(calls, local, emptyHosts, this::wake, enrolment, requests, direct);
+        this.rounds = new ReconcileRounds(host, local, enrolment, direct, former);
+        this.describer = new HostDescriber(host, resources, local, enrolment, guard);
+        this.server = new FleetServer(this, local, describer);
     }
 
     public boolean isStandalone() {
@@ -142,24 +136,14 @@ public final class FleetAgent implements Hosts {
     public RaftOptions metadataOptions() {
         long joinNanos = Math.max(MIN_JOIN_NANOS, JOIN_ELECTIONS * resources.electionNanos());
         RaftOptions options = MetadataGroup.options(this::wake).joinTimeout(Duration.ofNanos(joinNanos));
-        return supportsLedger() ? options : options.maxProtocolLevel(FeatureLevel.FLEET_LEDGER - 1);
-    }
-
-    /**
-     * Returns false if the host's options cap the protocol level, to keep a rollback possible.
-     *
-     * <p>The <em>ledger</em> is the metadata's record of deletions and recoveries. It needs protocol level 4.
-     */
-    boolean supportsLedger() {
-        int cap = resources.options().maxProtocolLevel();
-        return cap == 0 || cap >= FeatureLevel.FLEET_LEDGER;
+        return local.supportsLedger() ? options : options.maxProtocolLevel(FeatureLevel.FLEET_LEDGER - 1);
     }
 
     /** Returns false while a replica may still be placed on a host that lacks protocol level 4. Called by any thread. */
     public boolean doAllHostsSupportVersions() {
-        Attachment current = attachment;
+        Attachment current = local.attachment();
         if (current == null) {
-            return supportsLedger() && isStandalone();
+            return local.supportsLedger() && isStandalone();
         }
         return current.group().member().committedProtocolLevel() >= FeatureLevel.MACHINE_VERSIONS;
     }
@@ -232,7 +216,7 @@ public final class FleetAgent implements Hosts {
         if (enrolment.hasFleet()) {
             async.loop().execute(() -> {
                 activations.hold(member, release);
-                activations.release(state(), lineage());
+                activations.release(state(), local.lineage());
             });
         } else {
             release.complete(true);
@@ -251,21 +235,12 @@ public final class FleetAgent implements Hosts {
     }
 
     public Optional<Fleet> describe() {
-        Attachment attached = attachment;
-        if (isStandalone()) {
-            return Optional.empty();
-        }
-        if (attached != null) {
-            return Optional.of(attached.group.describe());
-        }
-        Optional<ClusterId> id = enrolment.hasFleet() ? Optional.of(enrolment.fleet()) : Optional.empty();
-        return Optional.of(new Fleet(id, Optional.empty(), enrolment.problem(), List.of(), List.of()));
+        return local.describe();
     }
 
     /** Returns the addresses of the fleet's hosts. */
     public Collection<String> hosts() {
-        Set<String> listed = state().hosts().keySet();
-        return listed.isEmpty() ? enrolment.contacts() : listed;
+        return local.hosts();
     }
 
     /** Fails the calls in flight, and ends all work. */
@@ -285,27 +260,13 @@ public final class FleetAgent implements Hosts {
                 .thenRun(() -> former.save(state()));
     }
 
-    @Nullable Attachment attachment() {
-        return attachment;
-    }
-
-    Optional<MetadataGroup> group() {
-        return Optional.ofNullable(attachment).map(Attachment::group);
-    }
-
-    /** @throws NoLeaderException unless the replica of the metadata group is running */
-    MetadataGroup metadata() {
-        return group().orElseThrow(() -> new NoLeaderException(
-                resources.address() + ": " + (isStandalone() ? "The host belongs to no fleet." : enrolment.problem())));
-    }
-
-    /** Like {@link #metadata}, but waits some time for a replica that is about to start. */
+    /** Like {@link LocalFleet#metadata}, but waits some time for a replica that is about to start. */
     CompletableFuture<MetadataGroup> awaitMetadata() {
         long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
         return async.retry(
                 () -> {
                     attach();
-                    return completedFuture(metadata());
+                    return completedFuture(local.metadata());
                 },
                 failure -> isLoadingMetadata() && isBefore(endNanos));
     }
@@ -315,38 +276,10 @@ public final class FleetAgent implements Hosts {
     }
 
     public Metadata state() {
-        return group().map(MetadataGroup::state).orElse(Metadata.EMPTY);
+        return local.state();
     }
 
-    /** Returns the history of the host's fleet, which has only the id until that fleet's metadata is loaded. */
-    Lineage lineage() {
-        Lineage loaded = state().lineage();
-        if (loaded.id().equals(enrolment.fleet())) {
-            return loaded;
-        }
-        return Lineage.of(enrolment.fleet(), /* isDeclared= */ false, List.of());
-    }
-
-    /** Returns why the host is not enrolled; empty if it is, or is standalone. */
-    String whyNotEnrolled() {
-        if (guard.fence().isPresent()) {
-            return guard.fence().orElseThrow().explain(resources.address());
-        }
-        Attachment attached = attachment;
-        if (attached == null || !state().lineage().id().equals(enrolment.fleet())) {
-            if (isStandalone()) {
-                return "";
-            }
-            boolean isIsolated = attached != null && attached.group.controller().isEmpty();
-            return isIsolated ? enrolment.whyIsolated() : enrolment.problem();
-        }
-        if (attached.reconciler.isEnrolled()) {
-            return "";
-        }
-        return attached.group.controller().isEmpty() ? enrolment.whyIsolated() : rounds.problem();
-    }
-
-    boolean isBefore(long deadlineNanos) {
+    private boolean isBefore(long deadlineNanos) {
         return async.loop().nanoTime() - deadlineNanos < 0;
     }
 
@@ -374,9 +307,9 @@ public final class FleetAgent implements Hosts {
     private void tick() {
         async.loop().schedule(resources.electionNanos(), this::tick);
         attach();
-        boolean hasQuorum = group().flatMap(MetadataGroup::controller).isPresent();
-        boolean isSucceeded = lineage().isDissolved() || screening.successor().isPresent();
-        boolean isInService = hasQuorum && !isSucceeded && whyNotEnrolled().isEmpty();
+        boolean hasQuorum = local.group().flatMap(MetadataGroup::controller).isPresent();
+        boolean isSucceeded = local.lineage().isDissolved() || screening.successor().isPresent();
+        boolean isInService = hasQuorum && !isSucceeded && local.whyNotEnrolled().isEmpty();
         if (!isInService) {
             enrol.run();
             askLeaders.run();
@@ -401,7 +334,7 @@ public final class FleetAgent implements Hosts {
         if (!enrolment.hasFleet() || hasMoved() || guard.fence().isPresent()) {
             return;
         }
-        Collection<String> watched = group().flatMap(MetadataGroup::controller)
+        Collection<String> watched = local.group().flatMap(MetadataGroup::controller)
                 .filter(address -> !address.equals(resources.address()))
                 .<Collection<String>>map(List::of)
                 .orElseGet(this::hosts);
@@ -410,7 +343,7 @@ public final class FleetAgent implements Hosts {
 
     private CompletableFuture<?> reviewFence() {
         return copies.reviewDispute()
-                .thenCompose(done -> group().map(guard::followCopyMark).orElseGet(() -> completedFuture(true)));
+                .thenCompose(done -> local.group().map(guard::followCopyMark).orElseGet(() -> completedFuture(true)));
     }
 
     private CompletableFuture<?> reviewAlarm() {
@@ -419,26 +352,26 @@ public final class FleetAgent implements Hosts {
 
     private CompletableFuture<?> refresh() {
         attach();
-        return group().map(MetadataGroup::refresh)
+        return local.group().map(MetadataGroup::refresh)
                 .orElseGet(() -> completedFuture(Metadata.EMPTY))
                 .thenRun(this::react);
     }
 
-    /** Updates {@link #attachment} after the replica of the metadata group has started, stopped or been replaced. */
+    /** Updates the attachment after the replica of the metadata group has started, stopped or been replaced. */
     private void attach() {
         ReplicaView replica = host.view(GroupNames.METADATA);
         LocalMember member = replica != null && replica.cluster().equals(enrolment.fleet()) ? replica.member() : null;
         boolean isDetaching =
-                group().filter(group -> !group.member().equals(member)).isPresent();
+                local.group().filter(group -> !group.member().equals(member)).isPresent();
         if (isDetaching) {
             former.remember(state());
         }
         if (member == null) {
-            attachment = null;
+            local.setAttachment(null);
             controller = null;
-        } else if (group().filter(group -> group.member().equals(member)).isEmpty()) {
+        } else if (local.group().filter(group -> group.member().equals(member)).isEmpty()) {
             MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), enrolment::whyIsolated);
-            attachment = new Attachment(group, new Reconciler(host, resources, group, this, async, screening));
+            local.setAttachment(new Attachment(group, new Reconciler(host, resources, group, this, async, screening)));
             controller = null;
             Member.Subscription unused = member.onTerm(term -> wake());
         }
@@ -448,7 +381,7 @@ public final class FleetAgent implements Hosts {
     private void react() {
         screening.onChange();
         reviewFence.run();
-        activations.release(state(), lineage());
+        activations.release(state(), local.lineage());
         server.onChange();
         reconcile.run();
         if (controller != null && controller.isValid()) {
@@ -459,7 +392,7 @@ public final class FleetAgent implements Hosts {
     }
 
     private @Nullable Controller newControllerIfLeader() {
-        MetadataGroup group = group().orElse(null);
+        MetadataGroup group = local.group().orElse(null);
         if (group == null) {
             return null;
         }
@@ -480,7 +413,7 @@ public final class FleetAgent implements Hosts {
     }
 
     private CompletableFuture<?> reconcile() {
-        Attachment attached = attachment;
+        Attachment attached = local.attachment();
         if (attached == null || !mayReconcile(attached)) {
             return completedFuture(true);
         }
@@ -490,7 +423,7 @@ public final class FleetAgent implements Hosts {
     private boolean mayReconcile(Attachment attached) {
         boolean isHostReady = hasResumed && guard.fence().isEmpty() && !groupChanges.hasStandaloneStarts();
         return isHostReady
-                && attached.group.controller().isPresent()
-                && !lineage().isDissolved();
+                && attached.group().controller().isPresent()
+                && !local.lineage().isDissolved();
     }
 }

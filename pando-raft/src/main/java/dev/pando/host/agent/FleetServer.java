@@ -60,6 +60,7 @@ final class FleetServer {
     private final FleetAgent agent;
     private final FleetHost host;
     private final FleetHost.Resources resources;
+    private final LocalFleet local;
     private final HostDescriber describer;
 
     private final List<LongPoll> polls = new ArrayList<>();
@@ -67,9 +68,10 @@ final class FleetServer {
     /** A request that waits until an operation differs from the one that it has seen. */
     private record LongPoll(OperationRecord seen, CompletableFuture<Boolean> changed) {}
 
-    FleetServer(FleetAgent agent, HostDescriber describer) {
+    FleetServer(FleetAgent agent, LocalFleet local, HostDescriber describer) {
         this.describer = describer;
         this.agent = agent;
+        this.local = local;
         this.host = agent.host;
         this.resources = agent.resources;
     }
@@ -145,13 +147,13 @@ final class FleetServer {
     }
 
     private Metadata export(Request.Export request) {
-        Metadata state = agent.state();
+        Metadata state = local.state();
         return state.excerpt(request.hasAllNames() ? state.groups().keySet() : state.contestedNames());
     }
 
     /** Dissolves this fleet into another, if the rules allow that, and returns its final metadata. */
     private CompletableFuture<Metadata> merge(Request.Merge merge) {
-        MetadataGroup group = agent.metadata();
+        MetadataGroup group = local.metadata();
         requireFleet(merge.fleet());
         return group.read()
                 .thenAccept(state -> state.checkMayDissolveInto(merge.command().into()))
@@ -161,7 +163,7 @@ final class FleetServer {
 
     /** Like {@link #merge}, for a merge that an operator has ordered. */
     private CompletableFuture<Metadata> cede(Request.Cede cede) {
-        MetadataGroup group = agent.metadata();
+        MetadataGroup group = local.metadata();
         requireFleet(cede.fleet());
         return group.submit(new Command.Cede(cede.into())).thenCompose(done -> group.read());
     }
@@ -170,7 +172,7 @@ final class FleetServer {
         if (command instanceof Command.MarkCopy mark && mark.isCopy()) {
             return completedFuture(false); // from a host of version 0.4, on a suspicion that now raises the alarm
         }
-        MetadataGroup group = agent.metadata();
+        MetadataGroup group = local.metadata();
         // Without a quorum, the read fails first, and the caller knows that nothing has changed.
         return group.read().thenCompose(state -> {
             if (command instanceof Command.Cancel cancel) {
@@ -214,7 +216,7 @@ final class FleetServer {
 
     /** Takes the replica of a name's owner out of the trash. */
     private CompletableFuture<Boolean> untrash(String name, ClusterId cluster) {
-        return agent.metadata().read().thenCompose(state -> {
+        return local.metadata().read().thenCompose(state -> {
             if (!state.owners(name).equals(List.of(cluster))) {
                 throw new NotDoneException(
                         "Cluster " + cluster + " does not own the name '" + name + "', so it stays in the trash.");
@@ -240,7 +242,7 @@ final class FleetServer {
         ClusterId fleet = agent.enrolment.fleet();
         if (fence.kind() == HostFence.Kind.REBUILT_COPY) {
             // This fence covers the whole fleet. Each host lifts its own when it sees the mark cleared.
-            return agent.metadata().submit(new Command.MarkCopy(fleet, /* isCopy= */ false));
+            return local.metadata().submit(new Command.MarkCopy(fleet, /* isCopy= */ false));
         }
         agent.enrolment.save(fleet, agent.enrolment.contacts()); // the operator has confirmed the present address
         return agent.guard.lift().thenApply(done -> true);
@@ -265,7 +267,7 @@ final class FleetServer {
     }
 
     private boolean isAboutToStop(ReplicaView replica, boolean isCurrent) {
-        Metadata state = agent.state();
+        Metadata state = local.state();
         // Outdated metadata may be older than the cluster, and so mistake it for a deleted one.
         boolean isDeleted = isCurrent && state.isDeleted(replica.group(), replica.cluster());
         return isDeleted || state.superseded(replica.group()).contains(replica.cluster());
@@ -273,7 +275,7 @@ final class FleetServer {
 
     /** Returns a name's owners only if they are certain, because an empty list means that the group does not exist. */
     private Optional<List<ClusterId>> confirmedOwners(String name, @Nullable ReplicaView replica, boolean isCurrent) {
-        Metadata state = agent.state();
+        Metadata state = local.state();
         boolean isReliable = isCurrent
                 && state.whyIncomplete().isEmpty()
                 && agent.guard.fence().isEmpty();
@@ -284,15 +286,15 @@ final class FleetServer {
     }
 
     private boolean isAwaitingDecision(@Nullable ReplicaView replica) {
-        return replica != null && agent.state().isUnknown(replica.group(), replica.cluster());
+        return replica != null && local.state().isUnknown(replica.group(), replica.cluster());
     }
 
     /** Returns which clusters have lost a name, and why the group is down. A fenced host reports only its fence. */
     private Ownership ownershipOf(String name, @Nullable ReplicaView replica) {
         if (agent.guard.fence().isPresent()) {
-            return new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), agent.whyNotEnrolled());
+            return new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), local.whyNotEnrolled());
         }
-        Metadata state = agent.state();
+        Metadata state = local.state();
         Set<ClusterId> superseded = new LinkedHashSet<>(state.superseded(name));
         if (replica != null && replica.member() != null) {
             superseded.addAll(host.ancestryOf(name).predecessors());
@@ -302,24 +304,24 @@ final class FleetServer {
             problem = "Group '" + name
                     + "' is lost: all its replicas were on hosts that were given up. Restore it from a backup, or delete it.";
         }
-        return new Ownership(agent.lineage(), state.index(), List.copyOf(superseded), problem);
+        return new Ownership(local.lineage(), state.index(), List.copyOf(superseded), problem);
     }
 
     private CompletableFuture<Request.Directory> read(Request.Read request, CallerView view) {
         return confirm().thenApply(isCurrent -> {
-            Fleet fleet = agent.describe().orElseGet(() -> agent.metadata().describe());
-            return view.directory(request, fleet, agent.state(), isCurrent);
+            Fleet fleet = local.describe().orElseGet(() -> local.metadata().describe());
+            return view.directory(request, fleet, local.state(), isCurrent);
         });
     }
 
     /** Returns whether a quorum confirms that this host's metadata is current. */
     private CompletableFuture<Boolean> confirm() {
-        return agent.group().map(MetadataGroup::confirm).orElseGet(() -> completedFuture(false));
+        return local.group().map(MetadataGroup::confirm).orElseGet(() -> completedFuture(false));
     }
 
     /** Responds with an operation's state once it differs from what the caller has seen, or after a short wait. */
     private CompletableFuture<Request.Update> follow(Request.Follow request, CallerView view) {
-        MetadataGroup group = agent.metadata();
+        MetadataGroup group = local.metadata();
         return group.read()
                 .thenCompose(state -> awaitChange(request, view.followed(state, request.operation())))
                 .thenCompose(done -> releaseUploads(group.state()))
@@ -346,7 +348,7 @@ final class FleetServer {
 
     /** Ends the waits for the operations that have changed. Called after the metadata may have changed. */
     void onChange() {
-        Map<Long, OperationRecord> operations = agent.state().operations();
+        Map<Long, OperationRecord> operations = local.state().operations();
         for (LongPoll poll : polls) {
             if (!poll.seen.equals(operations.get(poll.seen.token()))) {
                 poll.changed.complete(true);
@@ -371,16 +373,16 @@ final class FleetServer {
         // A discard rests on evidence that cannot expire, and must work on a full disk.
         boolean isDiscard = operation.operation() == Operation.DISCARD;
         // If a creation has been abandoned meanwhile, its replica stays hidden from callers and is deleted.
-        boolean isCreation = agent.state().bindings().containsKey(operation.cluster());
+        boolean isCreation = local.state().bindings().containsKey(operation.cluster());
         if (isDiscard || isCreation) {
-            return completedFuture(agent.state());
+            return completedFuture(local.state());
         }
-        return agent.metadata().read();
+        return local.metadata().read();
     }
 
     private void requireCurrent(Request.Step step, Metadata state) {
         long raftTerm =
-                agent.group().map(group -> group.member().term().number()).orElse(0L);
+                local.group().map(group -> group.member().term().number()).orElse(0L);
         if (step.term() < Math.max(state.term(), raftTerm)) {
             throw new NoLeaderException("The controller of term " + step.term() + " was deposed.");
         }
@@ -439,9 +441,9 @@ final class FleetServer {
             return completedFuture(false);
         }
         if (agent.guard.stopsMetadata()) {
-            throw new NotDoneException(agent.whyNotEnrolled());
+            throw new NotDoneException(local.whyNotEnrolled());
         }
         return new Rebuilder(enrolment, agent, hasQuorum)
-                .rebuild(request.replaced(), agent.state(), request.expected());
+                .rebuild(request.replaced(), local.state(), request.expected());
     }
 }

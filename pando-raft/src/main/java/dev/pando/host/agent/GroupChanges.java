@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.pando.NoLeaderException;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.host.agent.FleetAgent.Attachment;
+import dev.pando.host.agent.LocalFleet.Attachment;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.internal.loop.Async;
@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * moves work to the fleet's loop.
  */
 final class GroupChanges {
-    private final FleetAgent agent;
+    private final HostCalls calls;
+    private final LocalFleet local;
+    private final EmptyHosts emptyHosts;
+    private final Runnable wake;
     private final FleetHost.Resources resources;
     private final Async async;
     private final Enrolment enrolment;
@@ -45,15 +48,16 @@ final class GroupChanges {
     private volatile boolean mayBeWiped;
 
     GroupChanges(
-            FleetAgent agent,
-            FleetHost.Resources resources,
-            Async async,
+            HostCalls calls, LocalFleet local, EmptyHosts emptyHosts, Runnable wake,
             Enrolment enrolment,
             HostRequests requests,
             DirectCalls direct) {
-        this.agent = agent;
-        this.resources = resources;
-        this.async = async;
+        this.calls = calls;
+        this.local = local;
+        this.emptyHosts = emptyHosts;
+        this.wake = wake;
+        this.resources = calls.resources();
+        this.async = calls.async();
         this.enrolment = enrolment;
         this.requests = requests;
         this.direct = direct;
@@ -83,12 +87,12 @@ final class GroupChanges {
 
     /** Waits to be dialled, and enters the fleet that lists this host's address, if there is one. */
     CompletableFuture<Boolean> followClaimants() {
-        return agent.emptyHosts
+        return emptyHosts
                 .awaitClaims()
                 .thenCompose(claimants -> Async.inOrder(claimants, enrolment::meet))
                 .thenApply(done -> {
                     mayBeWiped = false;
-                    agent.wake();
+                    wake.run();
                     return true;
                 });
     }
@@ -108,7 +112,7 @@ final class GroupChanges {
 
     /** See {@link FleetAgent#discard}. */
     CompletableFuture<Boolean> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
-        ReplicaView replica = agent.host.view(group);
+        ReplicaView replica = calls.host().view(group);
         ClusterId cluster = replica == null ? ClusterId.UNKNOWN : replica.cluster();
         return discarding.get().thenCompose(done -> onDiscarded(group, cluster));
     }
@@ -117,7 +121,7 @@ final class GroupChanges {
         if (!enrolment.hasFleet()) {
             return completedFuture(false);
         }
-        return Async.succeeds(requests.run(() -> direct.forgetIfGone(agent.metadata(), agent, group, cluster)));
+        return Async.succeeds(requests.run(() -> direct.forgetIfGone(local.metadata(), calls, group, cluster)));
     }
 
     /** Runs an action once the host is enrolled, or fails after {@link FleetAgent#ENROL_ELECTIONS}. */
@@ -129,17 +133,21 @@ final class GroupChanges {
 
     private CompletableFuture<Attachment> awaitEnrolment(long endNanos) {
         return async.retry(
-                () -> agent.metadata().read().thenApply(state -> requireEnrolled(state, endNanos)),
-                failure -> agent.isBefore(endNanos));
+                () -> local.metadata().read().thenApply(state -> requireEnrolled(state, endNanos)),
+                failure -> isBefore(endNanos));
+    }
+
+    private boolean isBefore(long deadlineNanos) {
+        return async.loop().nanoTime() - deadlineNanos < 0;
     }
 
     private Attachment requireEnrolled(Metadata state, long endNanos) {
-        String problem = agent.whyNotEnrolled();
+        String problem = local.whyNotEnrolled();
         // The fleet may still await other hosts. Shortly before the deadline, the action is tried without them.
-        boolean awaitsOthers = !state.whyIncomplete().isEmpty() && agent.isBefore(endNanos - resources.electionNanos());
+        boolean awaitsOthers = !state.whyIncomplete().isEmpty() && isBefore(endNanos - resources.electionNanos());
         if (!problem.isEmpty() || awaitsOthers) {
             throw new NoLeaderException(problem + state.whyIncomplete());
         }
-        return Objects.requireNonNull(agent.attachment());
+        return Objects.requireNonNull(local.attachment());
     }
 }

@@ -28,29 +28,33 @@ final class HostDescriber {
     /** A host with less free space takes no further replica. */
     private static final long MIN_FREE_BYTES = 16 << 20;
 
-    private final FleetAgent agent;
     private final FleetHost host;
     private final FleetHost.Resources resources;
+    private final LocalFleet local;
+    private final Enrolment enrolment;
+    private final HostGuard guard;
 
-    HostDescriber(FleetAgent agent) {
-        this.agent = agent;
-        this.host = agent.host;
-        this.resources = agent.resources;
+    HostDescriber(FleetHost host, FleetHost.Resources resources, LocalFleet local, Enrolment enrolment, HostGuard guard) {
+        this.host = host;
+        this.resources = resources;
+        this.local = local;
+        this.enrolment = enrolment;
+        this.guard = guard;
     }
 
     /** @param scope how much of the fleet the caller may see, which the description tells it */
     HostInfo describe(CallerScope scope) {
         List<ReplicaView> replicas = host.views();
-        String problem = agent.whyNotEnrolled();
-        boolean isEnrolled = problem.isEmpty() && !agent.isStandalone();
-        boolean hasQuorum = agent.group().flatMap(MetadataGroup::controller).isPresent();
+        String problem = local.whyNotEnrolled();
+        boolean isEnrolled = problem.isEmpty() && !enrolment.isStandalone();
+        boolean hasQuorum = local.group().flatMap(MetadataGroup::controller).isPresent();
         int freeSlots = Math.max(0, resources.hostOptions().maxGroups() - replicas.size());
         HostDetails details = details(scope);
         return new HostInfo(
                 resources.address(),
                 resources.directory().id(),
                 resources.options().electionTimeoutMs(),
-                agent.lineage(),
+                local.lineage(),
                 isEnrolled,
                 problem,
                 hasQuorum,
@@ -66,8 +70,8 @@ final class HostDescriber {
 
     /** Returns the fleet's hosts. A host with replicas but no fleet names their members' hosts and its connections. */
     private List<String> neighbours(List<ReplicaView> replicas) {
-        Set<String> neighbours = new TreeSet<>(agent.hosts());
-        if (!agent.enrolment.hasFleet() && !replicas.isEmpty()) {
+        Set<String> neighbours = new TreeSet<>(local.hosts());
+        if (!enrolment.hasFleet() && !replicas.isEmpty()) {
             neighbours.addAll(resources.mux().connectedHosts());
             replicas.stream()
                     .map(ReplicaView::member)
@@ -82,14 +86,14 @@ final class HostDescriber {
     private HostDetails details(CallerScope scope) {
         Origin origin = ownState().origin();
         return new HostDetails(
-                agent.supportsLedger(),
+                local.supportsLedger(),
                 ownState().index(),
                 isController(),
                 new Origin(origin.survivors(), origin.moved(), origin.isCopy()),
-                agent.guard.fence(),
-                agent.enrolment.formerAddress(),
-                agent.enrolment.isUnknown(),
-                agent.state().isEstablished(),
+                guard.fence(),
+                enrolment.formerAddress(),
+                enrolment.isUnknown(),
+                local.state().isEstablished(),
                 host.trashEntries().size(),
                 host.accessStatus(),
                 scope);
@@ -97,23 +101,23 @@ final class HostDescriber {
 
     /** Just after the host has entered another fleet, the loaded metadata is still that of the former one. */
     private Metadata ownState() {
-        Metadata state = agent.state();
-        return state.lineage().id().equals(agent.enrolment.fleet()) ? state : Metadata.EMPTY;
+        Metadata state = local.state();
+        return state.lineage().id().equals(enrolment.fleet()) ? state : Metadata.EMPTY;
     }
 
     private boolean isController() {
-        return agent.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address()));
+        return local.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address()));
     }
 
     /** Returns the part that hosts send from version 0.5. */
     private Provenance provenance() {
         List<Origin.Relocation> survivors = ownState().origin().relocations();
         return new Provenance(
-                agent.guard.declaration().givenUpAtMs(),
-                agent.guard.givesUpFleet(),
+                guard.declaration().givenUpAtMs(),
+                guard.givesUpFleet(),
                 /* isUndeclaredRebuild= */ !survivors.isEmpty(),
                 running(survivors),
-                agent.guard.alarm(),
+                guard.alarm(),
                 resources.directory().fleet().addressBefore(resources.address()));
     }
 
@@ -121,7 +125,7 @@ final class HostDescriber {
     private List<Origin.Relocation> running(List<Origin.Relocation> survivors) {
         Set<MemberId> running = new HashSet<>(Set.of(resources.directory().id()));
         if (!survivors.isEmpty() && isController()) {
-            agent.metadata().member().status().members().stream()
+            local.metadata().member().status().members().stream()
                     .filter(member -> !member.state().equals("unreachable"))
                     .map(member -> ownState().hosts().get(member.address()))
                     .filter(record -> record != null && record.isEnrolled())
@@ -134,7 +138,7 @@ final class HostDescriber {
 
     /** Returns a value of {@link dev.pando.Fleet.HostState#condition}. */
     private String condition(int freeSlots) {
-        if (agent.guard.fence().isPresent()) {
+        if (guard.fence().isPresent()) {
             return HostConditions.FENCED;
         }
         if (host.isDiskStalled()) {

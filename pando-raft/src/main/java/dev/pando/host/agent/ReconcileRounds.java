@@ -1,8 +1,7 @@
 package dev.pando.host.agent;
 
-import dev.pando.host.agent.FleetAgent.Attachment;
+import dev.pando.host.agent.LocalFleet.Attachment;
 import dev.pando.host.fleet.metadata.Metadata;
-import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.internal.Failures;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +11,14 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * Runs the {@link Reconciler} in rounds. A reconciler lasts only as long as one running replica of the metadata group,
- * so this class keeps what must outlast it: the groups that await a comparison, and the latest failure. After a
- * successful round, it records the fleet's hosts in the data directory. The
- * {@linkplain dev.pando.host.agent package description} defines the terms.
+ * so this class keeps what must outlast it: the groups that await a comparison. After a successful round, it records
+ * the fleet's hosts in the data directory. The {@linkplain dev.pando.host.agent package description} defines the terms.
  *
  * <p>{@link FleetAgent} runs one round at a time, on the fleet's loop.
  */
 final class ReconcileRounds {
-    private final FleetAgent agent;
+    private final FleetHost host;
+    private final LocalFleet local;
     private final Enrolment enrolment;
     private final DirectCalls direct;
     private final FormerMetadata former;
@@ -27,10 +26,9 @@ final class ReconcileRounds {
     /** The groups whose replicas the next round compares with the metadata. */
     private final NavigableSet<String> changed = new ConcurrentSkipListSet<>();
 
-    private String problem = HostInfo.ENTERING;
-
-    ReconcileRounds(FleetAgent agent, Enrolment enrolment, DirectCalls direct, FormerMetadata former) {
-        this.agent = agent;
+    ReconcileRounds(FleetHost host, LocalFleet local, Enrolment enrolment, DirectCalls direct, FormerMetadata former) {
+        this.host = host;
+        this.local = local;
         this.enrolment = enrolment;
         this.direct = direct;
         this.former = former;
@@ -39,11 +37,6 @@ final class ReconcileRounds {
     /** Includes a group in the next round. Called by any thread. */
     void markChanged(String group) {
         changed.add(group);
-    }
-
-    /** Returns the latest failure of a round, or {@link HostInfo#ENTERING} if none has failed. */
-    String problem() {
-        return problem;
     }
 
     /** Runs one round. */
@@ -57,7 +50,7 @@ final class ReconcileRounds {
                 .thenRun(() -> onReconciled(attached, submitted))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        problem = Failures.messageOf(Failures.unchecked(failure));
+                        local.onRoundFailed(Failures.messageOf(Failures.unchecked(failure)));
                     }
                 });
     }
@@ -72,10 +65,10 @@ final class ReconcileRounds {
 
     private void onReconciled(Attachment attached, Metadata submitted) {
         Metadata state = attached.group().state();
-        agent.host.releaseUploads(state);
+        host.releaseUploads(state);
         if (state.lineage().id().equals(enrolment.fleet())) {
             enrolment.save(enrolment.fleet(), state.hosts().keySet());
-            if (attached.equals(agent.attachment())) {
+            if (attached.equals(local.attachment())) {
                 former.onSubmitted(submitted);
             }
         }

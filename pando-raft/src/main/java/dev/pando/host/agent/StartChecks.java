@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
  * ({@link Screening}), and any other host replica by replica ({@link StandaloneScreening}).
  */
 public final class StartChecks {
-    private final FleetAgent agent;
+    private final FleetHost.Resources resources;
+    private final Enrolment enrolment;
+    private final EmptyHosts emptyHosts;
+    private final StandaloneScreening standaloneScreening;
     private final HostRequests requests;
     private final Screening screening;
     private final SingleFlight lookForOriginal;
@@ -33,8 +36,11 @@ public final class StartChecks {
     /** True while a host that has started without a fleet resumes its replicas. */
     private volatile boolean asksPeers;
 
-    StartChecks(FleetAgent agent, HostRequests requests, Screening screening, SingleFlight lookForOriginal) {
-        this.agent = agent;
+    StartChecks(FleetHost.Resources resources, Enrolment enrolment, EmptyHosts emptyHosts, StandaloneScreening standaloneScreening, HostRequests requests, Screening screening, SingleFlight lookForOriginal) {
+        this.resources = resources;
+        this.enrolment = enrolment;
+        this.emptyHosts = emptyHosts;
+        this.standaloneScreening = standaloneScreening;
         this.requests = requests;
         this.screening = screening;
         this.lookForOriginal = lookForOriginal;
@@ -42,8 +48,8 @@ public final class StartChecks {
 
     /** Asks the fleet's other hosts whether this host's replicas may run. It waits only briefly, and needs no quorum. */
     public CompletableFuture<?> screenHost() {
-        agent.enrolment.recordNewAddress();
-        if (agent.enrolment.hasFleet()) {
+        enrolment.recordNewAddress();
+        if (enrolment.hasFleet()) {
             hostScreened = Async.succeeds(requests.run(this::askOtherHosts));
         } else {
             asksPeers = true;
@@ -56,7 +62,7 @@ public final class StartChecks {
      * check, but would stop the host only after its start has returned.
      */
     public CompletableFuture<?> checkPolicy() {
-        return requests.run(agent.enrolment.policyCheck::checkAtStart);
+        return requests.run(enrolment.policyCheck::checkAtStart);
     }
 
     private CompletableFuture<Void> askOtherHosts() {
@@ -67,9 +73,9 @@ public final class StartChecks {
 
     /** A disk from before the second host joined names no other host, but the fleet dials this one. */
     private CompletableFuture<List<String>> hostsToAsk() {
-        List<String> remembered = agent.enrolment.otherHosts();
-        if (remembered.isEmpty() && agent.resources.hasFixedPort()) {
-            return agent.emptyHosts.awaitCallers();
+        List<String> remembered = enrolment.otherHosts();
+        if (remembered.isEmpty() && resources.hasFixedPort()) {
+            return emptyHosts.awaitCallers();
         }
         return completedFuture(remembered);
     }
@@ -82,7 +88,7 @@ public final class StartChecks {
         if (!asksPeers) {
             return hostScreened;
         }
-        return Async.succeeds(requests.run(() -> agent.standaloneScreening.screen(group, peers)));
+        return Async.succeeds(requests.run(() -> standaloneScreening.screen(group, peers)));
     }
 
     void onResumed() {
@@ -97,6 +103,6 @@ public final class StartChecks {
     /** Returns what this host knows to be committed in a cluster. */
     public RollbackCheck rollbackCheck(String group, ClusterId cluster) {
         return new RollbackCheck(
-                screening.recordedRosterIndex(group, cluster), agent.standaloneScreening.commitIndexOf(cluster));
+                screening.recordedRosterIndex(group, cluster), standaloneScreening.commitIndexOf(cluster));
     }
 }
