@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 final class OnlyReplicaTest {
+    /** Several election timeouts, and no multiple of the 500 ms at which a fleet dials a lost host. */
+    private static final int LONG_DOWN_MS = 3_700;
+
     /** Moves the group off a host, and returns its new host. */
     private static OperatedHost moveOff(ScriptedFleet fleet, OperatedHost host) {
         fleet.assertSucceeds(fleet.via(host).drain(host.address()));
@@ -61,7 +64,7 @@ final class OnlyReplicaTest {
 
     /** The first host has no other host in its options, so after a wipe its fleet has to find it. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 300, 3_700})
+    @ValueSource(ints = {0, 300, LONG_DOWN_MS})
     void wipedFirstHostReturnsToItsFleetInsteadOfFormingAnother(int downMs) {
         ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost first = fleet.host(0);
@@ -76,7 +79,7 @@ final class OnlyReplicaTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 3_700})
+    @ValueSource(ints = {0, LONG_DOWN_MS})
     void wipedFirstHostCannotStartAGroupThatItsFleetHas(int downMs) {
         ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 1);
         OperatedHost first = fleet.host(0);
