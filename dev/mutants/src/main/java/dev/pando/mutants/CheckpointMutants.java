@@ -53,7 +53,10 @@ final class CheckpointMutants {
             Mutant.of(
                     "checkpoint-with-commands-is-ignored",
                     "A member that does not run a store ignores its checkpoint, which holds commands.",
-                    RAFT.edit("runtime/statemachine/snapshot/SnapshotJob", "!machines.used().contains(machine.id())", "true")),
+                    RAFT.edit(
+                            "runtime/statemachine/snapshot/SnapshotJob",
+                            "!machines.used().contains(machine.id())",
+                            "true")),
             Mutant.of(
                     "checkpoint-origins-beyond-a-report-are-unchecked",
                     "A follower serves the stores whose origins did not fit into the leader's report.",

@@ -28,7 +28,8 @@ final class DivergenceMutants {
                             "alarm-copied-snapshot-ends-halt",
                             "An outvoted member serves again after a copied snapshot and a restart,"
                                     + " without an operator.",
-                            RAFT.edit("runtime/statemachine/lifecycle/MachineLoader", " || identity.isOutvoted(id)", ""))
+                            RAFT.edit(
+                                    "runtime/statemachine/lifecycle/MachineLoader", " || identity.isOutvoted(id)", ""))
                     .simulatedIn(SimulationMode.FAULTY_APPS),
             Mutant.of(
                             "alarm-is-not-stored",

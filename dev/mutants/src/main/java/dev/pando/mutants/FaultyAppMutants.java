@@ -13,7 +13,10 @@ final class FaultyAppMutants {
             mutant(
                     "faulty-used-instance-replays",
                     "The log is replayed into an instance that the factory has returned before.",
-                    RAFT.edit("runtime/statemachine/lifecycle/HostedMachines", "if (machine.needsReset()) {", "if (false) {")),
+                    RAFT.edit(
+                            "runtime/statemachine/lifecycle/HostedMachines",
+                            "if (machine.needsReset()) {",
+                            "if (false) {")),
             mutant(
                     "faulty-divergence-is-forgotten",
                     "A diverged member serves its wrong state after a restart.",

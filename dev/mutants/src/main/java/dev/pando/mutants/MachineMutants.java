@@ -53,9 +53,15 @@ final class MachineMutants {
             Mutant.of(
                     "s26-machines-snapshot-has-later-sessions",
                     "A snapshot's session table keeps changing while the snapshot is written.",
-                    RAFT.edit("runtime/statemachine/snapshot/SnapshotJob", "state.sessions().copy();", "state.sessions();")),
+                    RAFT.edit(
+                            "runtime/statemachine/snapshot/SnapshotJob",
+                            "state.sessions().copy();",
+                            "state.sessions();")),
             Mutant.of(
                     "s26-results-are-not-in-the-snapshot",
                     "A command that is retried after a snapshot gets no result.",
-                    RAFT.edit("runtime/statemachine/snapshot/SnapshotJob", "machines.results().all();", "new ArrayList<>();")));
+                    RAFT.edit(
+                            "runtime/statemachine/snapshot/SnapshotJob",
+                            "machines.results().all();",
+                            "new ArrayList<>();")));
 }

@@ -19,7 +19,10 @@ final class SlowApplicationMutants {
             Mutant.of(
                     "store-read-is-interrupted",
                     "An abandoned concurrent read is interrupted although its state machine has a directory.",
-                    RAFT.edit("runtime/statemachine/instance/HostedMachine", ".orElse(store == null);", ".orElse(true);")),
+                    RAFT.edit(
+                            "runtime/statemachine/instance/HostedMachine",
+                            ".orElse(store == null);",
+                            ".orElse(true);")),
             Mutant.of(
                     "cancel-action-outlives-its-query",
                     "An action runs after its query has returned, and may cancel a command's statement.",

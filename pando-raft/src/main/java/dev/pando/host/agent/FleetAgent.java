@@ -119,7 +119,8 @@ public final class FleetAgent implements Hosts {
         this.enrolment = new Enrolment(host, resources, this, async, screening, guard, this::saveMetadata);
         this.local = new LocalFleet(resources, enrolment, guard);
         this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
-        this.startChecks = new StartChecks(resources, enrolment, emptyHosts, standaloneScreening, requests, screening, lookForOriginal);
+        this.startChecks = new StartChecks(
+                resources, enrolment, emptyHosts, standaloneScreening, requests, screening, lookForOriginal);
         this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
         DirectCalls direct = new DirectCalls(host, resources, async, activations);
         this.groupChanges = new GroupChanges(calls, local, emptyHosts, this::wake, enrolment, requests, direct);
@@ -308,8 +309,10 @@ public final class FleetAgent implements Hosts {
         async.loop().schedule(resources.electionNanos(), this::tick);
         attach();
         boolean hasQuorum = local.group().flatMap(MetadataGroup::controller).isPresent();
-        boolean isSucceeded = local.lineage().isDissolved() || screening.successor().isPresent();
-        boolean isInService = hasQuorum && !isSucceeded && local.whyNotEnrolled().isEmpty();
+        boolean isSucceeded =
+                local.lineage().isDissolved() || screening.successor().isPresent();
+        boolean isInService =
+                hasQuorum && !isSucceeded && local.whyNotEnrolled().isEmpty();
         if (!isInService) {
             enrol.run();
             askLeaders.run();
@@ -334,7 +337,8 @@ public final class FleetAgent implements Hosts {
         if (!enrolment.hasFleet() || hasMoved() || guard.fence().isPresent()) {
             return;
         }
-        Collection<String> watched = local.group().flatMap(MetadataGroup::controller)
+        Collection<String> watched = local.group()
+                .flatMap(MetadataGroup::controller)
                 .filter(address -> !address.equals(resources.address()))
                 .<Collection<String>>map(List::of)
                 .orElseGet(this::hosts);
@@ -352,7 +356,8 @@ public final class FleetAgent implements Hosts {
 
     private CompletableFuture<?> refresh() {
         attach();
-        return local.group().map(MetadataGroup::refresh)
+        return local.group()
+                .map(MetadataGroup::refresh)
                 .orElseGet(() -> completedFuture(Metadata.EMPTY))
                 .thenRun(this::react);
     }

@@ -48,7 +48,10 @@ final class GroupChanges {
     private volatile boolean mayBeWiped;
 
     GroupChanges(
-            HostCalls calls, LocalFleet local, EmptyHosts emptyHosts, Runnable wake,
+            HostCalls calls,
+            LocalFleet local,
+            EmptyHosts emptyHosts,
+            Runnable wake,
             Enrolment enrolment,
             HostRequests requests,
             DirectCalls direct) {

@@ -34,7 +34,8 @@ final class HostDescriber {
     private final Enrolment enrolment;
     private final HostGuard guard;
 
-    HostDescriber(FleetHost host, FleetHost.Resources resources, LocalFleet local, Enrolment enrolment, HostGuard guard) {
+    HostDescriber(
+            FleetHost host, FleetHost.Resources resources, LocalFleet local, Enrolment enrolment, HostGuard guard) {
         this.host = host;
         this.resources = resources;
         this.local = local;

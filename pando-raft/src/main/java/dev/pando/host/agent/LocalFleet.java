@@ -56,8 +56,8 @@ final class LocalFleet {
 
     /** @throws NoLeaderException unless the replica of the metadata group is running */
     MetadataGroup metadata() {
-        return group().orElseThrow(() -> new NoLeaderException(
-                resources.address() + ": " + (enrolment.isStandalone() ? "The host belongs to no fleet." : enrolment.problem())));
+        return group().orElseThrow(() -> new NoLeaderException(resources.address() + ": "
+                + (enrolment.isStandalone() ? "The host belongs to no fleet." : enrolment.problem())));
     }
 
     Metadata state() {

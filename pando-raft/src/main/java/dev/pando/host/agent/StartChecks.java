@@ -36,7 +36,14 @@ public final class StartChecks {
     /** True while a host that has started without a fleet resumes its replicas. */
     private volatile boolean asksPeers;
 
-    StartChecks(FleetHost.Resources resources, Enrolment enrolment, EmptyHosts emptyHosts, StandaloneScreening standaloneScreening, HostRequests requests, Screening screening, SingleFlight lookForOriginal) {
+    StartChecks(
+            FleetHost.Resources resources,
+            Enrolment enrolment,
+            EmptyHosts emptyHosts,
+            StandaloneScreening standaloneScreening,
+            HostRequests requests,
+            Screening screening,
+            SingleFlight lookForOriginal) {
         this.resources = resources;
         this.enrolment = enrolment;
         this.emptyHosts = emptyHosts;

@@ -79,8 +79,7 @@ public final class CommandValidator {
     /** Returns whether validating a state machine's commands runs code that is not Pando's own. */
     public static boolean callsApplication(MachineType<?, ?> type) {
         Class<?> codec = type.commands().getClass();
-        return !codec.getNestHost().equals(Codec.class)
-                && !codec.getName().startsWith("dev.pando.recipes.");
+        return !codec.getNestHost().equals(Codec.class) && !codec.getName().startsWith("dev.pando.recipes.");
     }
 
     /**

@@ -126,7 +126,8 @@ public final class StateMachineRunner
         }
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
         this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
-        this.reader = new MachineReader(resources, node.commitIndex(), machines, halts, indexWaiters, initialFiles::holdsReads);
+        this.reader = new MachineReader(
+                resources, node.commitIndex(), machines, halts, indexWaiters, initialFiles::holdsReads);
         this.snapshots = new SnapshotScheduler(
                 node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);

@@ -1,8 +1,5 @@
 package dev.pando.recipes.table;
 
-import dev.pando.recipes.table.PackedTree;
-import dev.pando.recipes.table.Row;
-import dev.pando.recipes.table.TreeView;
 import dev.pando.recipes.time.DeadlineIndex;
 import dev.pando.recipes.wire.ArrayOutput;
 import dev.pando.recipes.wire.BufferInput;

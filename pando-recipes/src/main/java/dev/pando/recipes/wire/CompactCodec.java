@@ -1,8 +1,6 @@
 package dev.pando.recipes.wire;
 
 import dev.pando.Codec;
-import dev.pando.recipes.wire.ArrayOutput;
-import dev.pando.recipes.wire.BufferInput;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.EOFException;

@@ -127,8 +127,10 @@ record FleetCommands(FleetSite site, Oracle oracle, List<String> via) {
 
     CompletableFuture<Boolean> unfence(String host) {
         return runDestructive(
-                Confirmations.Kind.UNFENCE, FleetCommands::coversNoCluster, "unfence " + host, client -> client.repairs()
-                        .unfence(host));
+                Confirmations.Kind.UNFENCE,
+                FleetCommands::coversNoCluster,
+                "unfence " + host,
+                client -> client.repairs().unfence(host));
     }
 
     /** Declares that the hosts of this command's addresses continue. */

@@ -156,8 +156,8 @@ final class LateNews {
     }
 
     private boolean writeElsewhere(Target target) {
-        return site.await(
-                traffic.callAsNewClient(FleetSite.addresses(target.others()), target.group(), FleetTraffic.Access.WRITE));
+        return site.await(traffic.callAsNewClient(
+                FleetSite.addresses(target.others()), target.group(), FleetTraffic.Access.WRITE));
     }
 
     /** @param change what has happened to the group, for the violation's message */

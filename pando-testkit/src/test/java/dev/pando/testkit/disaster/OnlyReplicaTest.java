@@ -126,8 +126,9 @@ final class OnlyReplicaTest {
         retired.start();
         fleet.assertSucceeds(fleet.via(retired).ensure(List.of(FleetSite.UNRELATED_GROUP), /* replicas= */ 1));
 
-        fleet.assertSucceeds(
-                fleet.via(retired).via(FleetSite.addresses(fleet.site.hosts())).ensure(List.of(GROUP), /* replicas= */ 1));
+        fleet.assertSucceeds(fleet.via(retired)
+                .via(FleetSite.addresses(fleet.site.hosts()))
+                .ensure(List.of(GROUP), /* replicas= */ 1));
 
         assertThat(fleet.read(retired)).isEqualTo("an error");
     }

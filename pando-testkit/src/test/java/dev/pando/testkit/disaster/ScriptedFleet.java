@@ -53,7 +53,8 @@ final class ScriptedFleet {
                 events.add(machine + " " + event);
             }
         };
-        site = new FleetSite(new World(/* seed= */ 1), /* groupCount= */ 1, new SituationCounter(situation -> {}), recorder);
+        site = new FleetSite(
+                new World(/* seed= */ 1), /* groupCount= */ 1, new SituationCounter(situation -> {}), recorder);
         oracle = new Oracle(site);
         lastCopies = new LastCopyCheck(site, oracle);
         disks = new Disks(site, oracle, lastCopies);

@@ -140,7 +140,8 @@ public final class HostedMachine<C, R> {
     }
 
     /** Calls the application's code on behalf of this state machine. Calls do not nest. */
-    public <T extends @Nullable Object, E extends Exception> T call(MachineCall call, CallTracker.Code<T, E> code) throws E {
+    public <T extends @Nullable Object, E extends Exception> T call(MachineCall call, CallTracker.Code<T, E> code)
+            throws E {
         try {
             T result = calls.call(type.name(), call, code);
             checkStore();

@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceRecord {
     /** Completes the sentence "The state machine is halted, because". */
-    public static final String USED = "its factory returned an instance that has already applied entries, and there is no"
-            + " snapshot from which restore() could reset it. Make the factory return a new instance on each call";
+    public static final String USED =
+            "its factory returned an instance that has already applied entries, and there is no"
+                    + " snapshot from which restore() could reset it. Make the factory return a new instance on each call";
 
     /** Completes the same sentence. */
-    public static final String SHARED = "its factory returned an instance that another member, group or state machine is"
-            + " using. Make the factory return a new instance on each call";
+    public static final String SHARED =
+            "its factory returned an instance that another member, group or state machine is"
+                    + " using. Make the factory return a new instance on each call";
 
     private static final Map<Key, InstanceRecord> RECORDS = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();

@@ -51,7 +51,8 @@ public final class SkipApplier {
     /** The target of each request that this process has applied, by the request's index. They are few. */
     private final NavigableMap<Long, Long> targets = new TreeMap<>();
 
-    public SkipApplier(NodeResources resources, HostedMachines machines, HaltController halts, SnapshotScheduler snapshots) {
+    public SkipApplier(
+            NodeResources resources, HostedMachines machines, HaltController halts, SnapshotScheduler snapshots) {
         this.log = resources.log();
         this.store = resources.store();
         this.machines = machines;
