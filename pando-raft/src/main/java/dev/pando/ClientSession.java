@@ -50,6 +50,8 @@ public interface ClientSession {
     /**
      * Appends payloads in order, with consecutive sequence numbers starting at {@code firstNumber}.
      *
+     * <p>A rejected append does not use up its number.
+     *
      * @param payloads 1 to {@link #REMEMBERED} payloads of at most {@link RaftOptions#maxEntryBytes} each; must not be
      *     modified until the future completes
      * @return a future of each payload's position in the log. It fails with:

@@ -144,6 +144,8 @@ public interface Codec<T> {
      * Returns a codec for commands that is like this one, but takes {@link #requiredRole} from a function of the decoded
      * request and its usual role.
      *
+     * <p>That codec has to decode each request. To avoid that, override {@link #requiredRole} instead.
+     *
      * @since 0.4
      */
     default Codec<T> withRequiredRole(BiFunction<? super T, AccessRole, AccessRole> roleOf) {

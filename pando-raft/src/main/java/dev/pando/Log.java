@@ -93,6 +93,8 @@ public interface Log {
      *
      * <p>If entries were deleted without a snapshot of the state, the projection fails with {@link CompactedException}.
      *
+     * <p>A member has one snapshot, so it can have only one projection.
+     *
      * @param factory creates a new, empty state each time that the projection starts or starts over
      * @throws IllegalStateException if this member has state machines, retention limits or an open projection
      * @throws ClosedException if the member is closed

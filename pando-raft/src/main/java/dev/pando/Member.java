@@ -344,6 +344,8 @@ public interface Member extends AutoCloseable {
      * Nothing is cached, so each call costs a round trip. Like {@link #isLeader}, the response may come from a leader
      * that has just been replaced.
      *
+     * <p>A follower of release 0.4 passes on its leader's attributes.
+     *
      * @return an immutable map, which is empty if the leader has set no attribute yet or runs a release before 0.5
      * @throws NoLeaderException if no leader responds within {@link RaftOptions#appendTimeout}
      * @throws ClosedException if this member has stopped
@@ -402,6 +404,12 @@ public interface Member extends AutoCloseable {
      *
      * <p>A former leader's task may still run when the new leader's starts. To exclude its effects, pass the term to the
      * system that the task acts on, and make that system reject lower terms than it has seen.
+     *
+     * <p>A run of 30 s resets the back-off. The first failure of a series is also a {@code FAILURE} event. After a
+     * halt, the task may start again with the same term. Closing the handle does not move the leadership.
+     *
+     * <p>A host that stops or restarts its replica interrupts the task, but does not wait for it. On a host, register
+     * the task from {@link Host#onMember}.
      *
      * @param name names the task's thread and its messages
      * @return a handle that stops the task permanently. Closing it, or this member, waits up to 10 s for the task to end.
@@ -536,14 +544,22 @@ public interface Member extends AutoCloseable {
      * election timeouts. A failure to leave is logged, not thrown; call {@link #leave} to learn the outcome. This method
      * is idempotent. An interrupt does not end the wait, and the interrupt status stays set.
      *
-     * <p>The member first finishes the appends, commands and reads that it has accepted. Later appends and commands fail
-     * without effect, and callers that wait for a lock leave its queue. The member waits up to 30 s, and gives up earlier
-     * if it has no quorum or applies nothing. Only then can an accepted call fail with {@link OutcomeUnknownException}.
+     * <p>The member first finishes the appends, commands and reads that it has accepted. Later appends and commands
+     * fail without effect, and callers that wait for a lock leave its queue. Admin operations do not delay the close.
+     * The member waits up to 30 s. It gives up earlier two election timeouts after it has noticed the loss of its
+     * quorum, or if it applies nothing for 5 s and at least two election timeouts. Only then can an accepted call fail
+     * with {@link OutcomeUnknownException}.
+     *
+     * <p>If a slow query keeps the state machine from applying accepted commands, the member gives up on the query
+     * instead. The read fails with {@link ClosedException} and is cancelled, and the commands get another 5 s. A client
+     * retries such a read on another member.
      *
      * <p>A snapshot that is being written or restored is abandoned: the state machine's next call on its stream throws
      * {@link ClosedException}. No data is lost, because the log and the previous snapshot remain.
      *
-     * <p>A call into a state machine that delays the shutdown is interrupted.
+     * <p>A call into a state machine that delays the shutdown is logged and interrupted after about 1 s, or 5 s if it
+     * is the state machine's own {@code close}. If the call was applying a command, the result is discarded, and the
+     * next start applies the command again. A call that ignores interrupts may still write to its files.
      *
      * @throws OutcomeUnknownException if such a call has not returned after ten seconds. The message names it. The data
      *     directory stays locked until it returns, and {@link #closed} completes then

@@ -554,6 +554,9 @@ public interface PandoClient extends AutoCloseable {
      * waits for the responses to those that were sent, for up to 30 s. If no response arrives for 2 s, the remaining ones
      * fail with {@link OutcomeUnknownException}. It then waits up to 500 ms for the cluster to end the client's session,
      * which otherwise expires. Callers that wait for a lock fail, and leave its queue. This method is idempotent.
+     *
+     * <p>Reads fail with {@link ClosedException}. Locks and queue items that the client holds stay held until their
+     * leases expire, so release them first.
      */
     @Override
     void close();

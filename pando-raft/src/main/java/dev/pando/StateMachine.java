@@ -68,7 +68,8 @@ public interface StateMachine<C, R> {
     /**
      * Returns whether Pando may interrupt a query whose caller has gone, besides signalling its {@link Cancellation}.
      * An interrupt closes any {@code FileChannel} that the thread is using, which breaks a store such as H2. Pando
-     * calls this method once, after the factory.
+     * calls this method once, after the factory. It interrupts a concurrent read 100 ms after its caller has gone, and
+     * a query on the state machine thread once it has run for a second.
      *
      * <p>When an instance is being closed, Pando interrupts any query that ignores its cancellation for a second. That
      * loses nothing, because the next instance starts from the last snapshot.
@@ -95,6 +96,8 @@ public interface StateMachine<C, R> {
      * Returns a command for the member to submit if a query is waiting when its client disconnects or its member closes.
      * Equal commands are submitted once. The client may still be alive, and a member that crashes submits nothing, so the
      * command must only speed up a cleanup. Must not modify the state.
+     *
+     * <p>Such a query can change the state, so make it {@linkplain Codec#requiredRole require} the role {@code write}.
      */
     default Optional<C> commandIfAbandoned(C query) {
         return Optional.empty();

@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
 /**
  * {@link Database} opens every directory as a plain RocksDB. An application may have written its database as another
  * kind, such as a {@code TtlDB}, and RocksDB then often returns other values without an error. These checks reject
- * each such kind by name. {@code docs/reference/stores.md} has the table of kinds.
+ * each such kind by name. {@code docs/reference/stores.md} lists the kinds.
  */
 final class ForeignDatabase {
     private static final String WAL_FILE = "\\d+\\.log";

@@ -61,7 +61,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
      *     the database, and their write buffer size limits the memtables of all families together. Do not keep the
      *     options
      * @throws IllegalArgumentException if an option would break replication, such as a comparator, a compaction filter,
-     *     another path or disabled checksums. {@code docs/guide/rocksdb.md} lists these options
+     *     another path or disabled checksums. The message gives the reason and the remedy
      */
     protected RocksStateMachine(
             MachineContext context, QueryType<Q, A> queryType, BiConsumer<String, Options> tuning, String... families) {

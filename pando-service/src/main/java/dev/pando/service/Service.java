@@ -141,6 +141,8 @@ public final class Service {
      * Sets how long {@linkplain ServiceClient#withKey request keys} are kept, and how many. The defaults are an hour
      * and a million. Each command carries its caller's values, so a release may change them without a new version.
      *
+     * <p>A key belongs to one service, and is kept for at least that time after its first use.
+     *
      * @param time from a second to ten years of {@linkplain CommandContext#timeMs replicated time}
      * @param maxKeys while this many keys are kept, a command with a new key fails with {@link QuotaExceededException}
      */
