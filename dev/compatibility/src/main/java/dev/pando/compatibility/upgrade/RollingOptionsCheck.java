@@ -44,6 +44,12 @@ public final class RollingOptionsCheck implements Check {
 
         b = restart(sandbox, b, current, DEFAULT_LIMIT);
         a = restart(sandbox, a, current, DEFAULT_LIMIT);
+        // A member learns of an upgrade when it reconnects. Forwarding an append to the leader waits for that.
+        for (RunningMember upgraded : List.of(a, b)) {
+            transferLeadership(sandbox, current, upgraded);
+            expectStatus(c, "forwarded to an upgraded member", 200);
+        }
+        transferLeadership(sandbox, current, c);
         expectStatus(c, LARGE, 200);
         expectStatus(b, JUST_ABOVE_DEFAULT, 413);
         String log = sandbox.cli(release).runSuccessfully("tail", "--via", b.address(), "--from", "1");
