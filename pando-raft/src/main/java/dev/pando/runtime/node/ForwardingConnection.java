@@ -23,6 +23,11 @@ abstract class ForwardingConnection implements Connection {
     }
 
     @Override
+    public long transferProgress() {
+        return connection.transferProgress();
+    }
+
+    @Override
     public String remoteAddress() {
         return connection.remoteAddress();
     }

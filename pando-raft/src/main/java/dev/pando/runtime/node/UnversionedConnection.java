@@ -44,9 +44,4 @@ final class UnversionedConnection extends ForwardingConnection {
                 new Packet.MachineRef(status.machine().name(), status.machine().kind());
         return new Packet.MachineStatus(machine, status.state(), status.haltedIndex(), status.trouble());
     }
-
-    @Override
-    public long transferProgress() {
-        return connection.transferProgress();
-    }
 }
