@@ -74,7 +74,7 @@ class Sockets {
     private static IOException explain(Address address, IOException e) {
         String cause = Failures.messageOf(e);
         // The JDK throws BindException for other causes too, so only the system's message identifies a port in use.
-        boolean isInUse = e instanceof BindException && cause.contains("in use");
+        boolean isInUse = e instanceof BindException && (cause.contains("in use") || isTranslationOfInUse(cause));
         if (!isInUse) {
             return new IOException("Can't listen on " + address + ": " + cause + ". Choose another port.", e);
         }
@@ -82,5 +82,17 @@ class Sockets {
                 + " is in use by another program. Stop that program or choose another port.");
         explained.initCause(e);
         return explained;
+    }
+
+    /** The system's messages follow the locale, so this method obtains the message by binding a free port twice. */
+    private static boolean isTranslationOfInUse(String message) {
+        try (ServerSocketChannel first = ServerSocketChannel.open();
+                ServerSocketChannel second = ServerSocketChannel.open()) {
+            first.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            second.bind(first.getLocalAddress());
+            return false;
+        } catch (IOException e) {
+            return message.equals(Failures.messageOf(e));
+        }
     }
 }
