@@ -67,8 +67,8 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
-     * Like {@link #connect(List)}, with the given timeout. The first member that responds determines the cluster; the
-     * client then ignores members of other clusters. A member that is still starting or joining is retried.
+     * Like {@link #connect(List)}, with the given timeout. The client asks all addresses which cluster runs there, and
+     * afterwards ignores members of other clusters. A member that is still starting or joining is retried.
      *
      * @throws IllegalArgumentException if an address is malformed
      * @throws NoLeaderException also before the timeout, if every address rejects the client permanently

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * <p>Only the edited files are compiled, and javac inlines constants, so editing a constant has no effect on other
  * files.
  *
- * @param name starts with the mutant's row, if any, in the tables of pitfalls and Pando bugs
+ * @param name starts with the mutant's row, if any, in the manual's table of Raft pitfalls
  *     (docs/internals/testing.md)
  * @param rows the rows of those tables; empty if the mutant guards a gap in the tests rather than a known bug
  * @param breaks one sentence that describes the bug

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The invariants that must hold across all members at every step (figure 3.2 and pitfalls.md). */
+/** The invariants that must hold across all members at every step (figure 3.2, and the known pitfalls). */
 final class Invariants {
     private final Function<MemberId, FakeDisk> disks;
 
