@@ -12,10 +12,12 @@ import dev.pando.cli.support.ExitCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -76,6 +78,12 @@ final class CommandsReference {
             new Group("Member", MemberOptions.class),
             new Group("Client", ClientOptions.class));
 
+    /** An argument as a table shows it. The variable is empty if the argument has none. */
+    private record Row(String name, String description, String variable, boolean isRequired) {}
+
+    /** The number of commands from which an option outside the groups is listed once, and linked. */
+    private static final int MIN_SHARING_COMMANDS = 4;
+
     private final CommandSpec root =
             Main.commandLine(CliContext.ofThisProcess().withVariables(Map.of())).getCommandSpec();
     private final SettingKeys keys = new SettingKeys(root);
@@ -101,8 +109,10 @@ final class CommandsReference {
             String name = command.qualifiedName();
             page.append("| [`%s`](#%s) | %s |\n".formatted(name, name.replace(' ', '-'), cell(summary(command))));
         }
-        page.append(sharedSections(commands));
-        commands.forEach(command -> page.append(section(command)));
+        Map<String, List<Row>> shared = sharedOptions(commands);
+        shared.forEach((title, rows) -> page.append("\n## " + title + " options\n" + table(rows)));
+        page.append(commonSection(commands.get(0)));
+        commands.forEach(command -> page.append(section(command, shared)));
         return page.toString();
     }
 
@@ -123,44 +133,86 @@ final class CommandsReference {
         return description.length == 0 ? "" : JavadocText.firstSentence(description[0]);
     }
 
-    private String section(CommandSpec command) {
+    private String section(CommandSpec command, Map<String, List<Row>> shared) {
         StringBuilder text = new StringBuilder("\n## " + command.qualifiedName() + "\n");
         for (String paragraph : command.usageMessage().description()) {
             text.append("\n").append(escaped(paragraph)).append("\n");
         }
-        List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
-        arguments.addAll(command.options());
-        arguments.removeIf(this::isCommon);
         List<String> links = new ArrayList<>();
         for (Group group : GROUPS) {
-            if (arguments.removeAll(group.optionsOf(command))) {
-                links.add(
-                        "[%s](#%s-options)".formatted(group.name(), group.name().toLowerCase(Locale.ROOT)));
+            if (!group.optionsOf(command).isEmpty()) {
+                links.add(link(group.name(), group.name()));
             }
         }
+        List<Row> own = new ArrayList<>(ungroupedRows(command));
+        shared.forEach((title, rows) -> {
+            own.stream().filter(rows::contains).forEach(row -> links.add(optionLink(row, title)));
+            own.removeAll(rows);
+        });
         if (!links.isEmpty()) {
             text.append("\nShared options: ").append(String.join(", ", links)).append(".\n");
         }
-        return text + table(command, arguments);
+        return text + table(own);
     }
 
-    /** Lists each shared option once, as the first command that takes its group describes it. */
-    private String sharedSections(List<CommandSpec> commands) {
-        StringBuilder text = new StringBuilder();
-        Set<String> listed = new HashSet<>();
+    private static String optionLink(Row option, String title) {
+        String flag = option.name().split("[ `]", 2)[0];
+        return link("`" + flag + "`", title) + (option.isRequired() ? " (required)" : "");
+    }
+
+    private static String link(String label, String title) {
+        return "[%s](#%s-options)".formatted(label, title.toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the shared options by section title. The first command that takes a group describes its options. */
+    private Map<String, List<Row>> sharedOptions(List<CommandSpec> commands) {
+        Map<String, List<Row>> sections = new LinkedHashMap<>();
+        Set<Row> listed = new HashSet<>();
         for (Group group : GROUPS) {
             CommandSpec command = commands.stream()
                     .filter(each -> !group.optionsOf(each).isEmpty())
                     .findFirst()
                     .orElseThrow();
-            List<OptionSpec> options = new ArrayList<>(group.optionsOf(command));
-            options.removeIf(option -> !listed.add(option.longestName()));
-            text.append("\n## %s options\n".formatted(group.name())).append(table(command, options));
+            List<Row> rows = new ArrayList<>(rows(command, group.optionsOf(command)));
+            rows.removeAll(listed);
+            listed.addAll(rows);
+            sections.put(group.name(), rows);
         }
-        CommandSpec first = commands.get(0);
-        return text + "\n## Common options\n\nEvery command takes these, except that only commands that read settings"
+        sections.put("Other", repeatedOptions(commands, listed));
+        return sections;
+    }
+
+    /**
+     * Returns the options that many commands describe alike, and that are not listed yet. A link names only the flag,
+     * so each flag appears once, with its most frequent description.
+     */
+    private List<Row> repeatedOptions(List<CommandSpec> commands, Set<Row> listed) {
+        Map<Row, Long> uses = commands.stream()
+                .flatMap(command -> ungroupedRows(command).stream())
+                .filter(row -> row.name().startsWith("-") && !listed.contains(row))
+                .collect(Collectors.groupingBy(row -> row, LinkedHashMap::new, Collectors.counting()));
+        Map<String, Row> byName = new TreeMap<>();
+        uses.entrySet().stream()
+                .filter(entry -> entry.getValue() >= MIN_SHARING_COMMANDS)
+                .sorted(Map.Entry.<Row, Long>comparingByValue().reversed())
+                .forEach(entry -> byName.putIfAbsent(entry.getKey().name(), entry.getKey()));
+        return List.copyOf(byName.values());
+    }
+
+    private List<Row> ungroupedRows(CommandSpec command) {
+        List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
+        arguments.addAll(command.options());
+        arguments.removeIf(this::isCommon);
+        GROUPS.forEach(group -> arguments.removeAll(group.optionsOf(command)));
+        return rows(command, arguments);
+    }
+
+    private String commonSection(CommandSpec command) {
+        List<OptionSpec> common =
+                command.options().stream().filter(this::isCommon).toList();
+        return "\n## Common options\n\nEvery command takes these, except that only commands that read settings"
                 + " take `--config`.\n"
-                + table(first, first.options().stream().filter(this::isCommon).toList());
+                + table(rows(command, common));
     }
 
     private boolean isCommon(ArgSpec argument) {
@@ -169,26 +221,32 @@ final class CommandsReference {
                 && !option.longestName().equals("--version");
     }
 
-    /** Returns a table of the visible arguments, with a column of variables if any argument has one. */
-    private String table(CommandSpec command, List<? extends ArgSpec> arguments) {
-        List<? extends ArgSpec> visible =
-                arguments.stream().filter(each -> !each.hidden()).toList();
-        if (visible.isEmpty()) {
+    private List<Row> rows(CommandSpec command, List<? extends ArgSpec> arguments) {
+        return arguments.stream()
+                .filter(each -> !each.hidden())
+                .map(each -> new Row(name(each), described(each), variable(command, each), each.required()))
+                .toList();
+    }
+
+    private String variable(CommandSpec command, ArgSpec argument) {
+        String key = keys.keyOf(command, argument);
+        return key == null || key.equals(SettingKeys.ACCESS_FILE) ? "" : SettingKeys.variableOf(key);
+    }
+
+    /** Returns a table of the arguments, with a column of variables if any argument has one. */
+    private static String table(List<Row> rows) {
+        if (rows.isEmpty()) {
             return "";
         }
-        boolean hasVariables = visible.stream().anyMatch(each -> keys.keyOf(command, each) != null);
+        boolean hasVariables = rows.stream().anyMatch(row -> !row.variable().isEmpty());
         StringBuilder text = new StringBuilder(
                 hasVariables
                         ? "\n| Argument | Description | Variable |\n| --- | --- | --- |\n"
                         : "\n| Argument | Description |\n| --- | --- |\n");
-        for (ArgSpec each : visible) {
-            text.append("| `%s` | %s |".formatted(cell(name(each)), cell(escaped(described(each)))));
+        for (Row row : rows) {
+            text.append("| `%s` | %s |".formatted(cell(row.name()), cell(escaped(row.description()))));
             if (hasVariables) {
-                String key = keys.keyOf(command, each);
-                text.append(
-                        key == null || key.equals(SettingKeys.ACCESS_FILE)
-                                ? " |"
-                                : " `" + SettingKeys.variableOf(key) + "` |");
+                text.append(row.variable().isEmpty() ? " |" : " `" + row.variable() + "` |");
             }
             text.append("\n");
         }

@@ -30,6 +30,14 @@ final class ReferencesTest {
     }
 
     @Test
+    void anOptionOfManyCommandsIsDescribedOnceAndLinked() {
+        assertThat(CommandsReference.write())
+                .containsOnlyOnce("| `--timeout TIME` |")
+                .containsOnlyOnce("| `--queue NAME` | The queue's name.")
+                .contains("[`--via`](#client-options) (required)", "[`--queue`](#other-options)");
+    }
+
+    @Test
     void theSizingFormulaHoldsTheStateAndFullWriteBuffers() {
         for (long stateBytes : new long[] {0, 32 << 20, 8L << 30}) {
             for (int replicas : new int[] {1, 1_000, 10_000}) {
