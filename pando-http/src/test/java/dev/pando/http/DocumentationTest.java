@@ -164,9 +164,7 @@ class DocumentationTest {
         leaseToken = granted.find() ? granted.group() : leaseToken;
         Matcher opened = SESSION.matcher(curl.output());
         session = opened.find() ? opened.group() : session;
-        String shown = example.group(3);
-        if ("json".equals(example.group(2))) {
-            assertThat(shapes(curl.output())).as(command).isEqualTo(shapes(shown));
+        if (status == 200 && curl.contentType().contains("json")) {
             String described = path.replaceAll("/groups/[^/]+", "/groups/{group}")
                     .replaceAll("^/(locks|queues|counters)/[^/]+", "/$1/{name}")
                     .replaceAll("/map/.+", "/map/{key}")
@@ -176,6 +174,10 @@ class DocumentationTest {
                     .allSatisfy(line -> assertThat(api.violations(schema, Client.json(line)))
                             .as(command)
                             .isEmpty());
+        }
+        String shown = example.group(3);
+        if ("json".equals(example.group(2))) {
+            assertThat(shapes(curl.output())).as(command).isEqualTo(shapes(shown));
         } else if (shown != null) {
             assertThat(shape(withoutOtherHeaders(curl.output(), shown)).strip())
                     .as(command)
