@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -63,6 +64,8 @@ public final class Main implements Runnable {
         System.setProperty("picocli.disable.closures", "true");
         // Jetty would start JMX only to compute this padding.
         System.setProperty("org.eclipse.jetty.util.referencesPerCacheLine", "16");
+        // picocli numbers the completion script's variables with the locale's digits, and a shell accepts only ASCII.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         CliContext environment = CliContext.ofThisProcess();
         Logging.captureStandardError(environment);
         System.exit(execute(environment, args));

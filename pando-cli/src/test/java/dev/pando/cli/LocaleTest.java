@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Non-ASCII paths in a JVM whose locale cannot represent them. The shell builds the names, whatever this JVM's locale.
+ * The CLI and the library in a JVM with another locale. The shell builds non-ASCII names, whatever this JVM's locale.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
@@ -63,6 +63,14 @@ final class LocaleTest {
     @Test
     void aPathThatIsNotUtf8IsRejectedInAUtf8Locale() throws Exception {
         assertAllRejected(attemptsIn(LATIN_1_NAME, "C.UTF-8"));
+    }
+
+    @Test
+    void completionScriptHasAsciiDigitsInAnArabicLocale() throws Exception {
+        List<String> flags = List.of("-Duser.language=ar", "-Duser.country=EG");
+        try (ChildJvm child = ChildJvm.start(flags, Main.class, "completion")) {
+            assertThat(child.remainingOutput()).contains("local cmds0=(");
+        }
     }
 
     /** Uses relative paths, and the absolute path in its argument, through the CLI and the library. */
