@@ -37,7 +37,7 @@ function start(command, args, pattern) {
 
 /** Resolves to the "up" event of a member or host. A small young generation makes it collect garbage, which creates the GC metrics. */
 async function startPando(command, ...more) {
-  const jvm = ["-Xmx128m", "-Xmn2m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", jar];
+  const jvm = ["-Xmx128m", "-Xmn2m", "-XX:+NeverActAsServerClassMachine", "-XX:TieredStopAtLevel=1", "-jar", jar];
   const options = ["--listen", "127.0.0.1:0", "--http", "127.0.0.1:0", "--data", join(work, command), "--json"];
   const args = [...jvm, command, ...options, "--exit-with-stdin", ...more];
   return JSON.parse(await start(java, args, /(\{"event":"up".*)\n/));

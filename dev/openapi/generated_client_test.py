@@ -11,7 +11,7 @@ import tempfile
 import threading
 import unittest
 
-JAVA = ["java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar"]
+JAVA = ["java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+NeverActAsServerClassMachine", "-jar"]
 PANDO = JAVA + [os.environ["PANDO_JAR"]]
 RECIPES = "--map settings --locks locks --queue jobs --counter visits".split()
 TOKEN = "0123456789abcdef"

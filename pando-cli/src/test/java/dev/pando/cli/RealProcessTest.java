@@ -134,7 +134,7 @@ final class RealProcessTest {
 
     /** Defines the shell function {@code pando}. */
     private static String definition() {
-        return CliProcess.command(List.of("-Xmx32m", "-XX:+UseSerialGC")).stream()
+        return CliProcess.command(List.of("-Xmx32m", "-XX:+NeverActAsServerClassMachine")).stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" ", "pando() { ", " \"$@\"; }; "));
     }

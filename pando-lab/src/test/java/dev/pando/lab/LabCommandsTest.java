@@ -69,8 +69,9 @@ final class LabCommandsTest {
     void demoWithASmallHeapRejectsAnEndlessLine(@TempDir Path folder) throws Exception {
         // The file size limit stops a command that copies the input from filling the disk.
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -f 65536; exec \"$@\"", "sh"));
-        command.addAll(ProgramCommand.withFlags("-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
-                .with(List.of("demo", "--input", "/dev/zero")));
+        command.addAll(
+                ProgramCommand.withFlags("-Xmx32m", "-XX:+NeverActAsServerClassMachine", "-XX:TieredStopAtLevel=1")
+                        .with(List.of("demo", "--input", "/dev/zero")));
         Path output = folder.resolve("output");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());

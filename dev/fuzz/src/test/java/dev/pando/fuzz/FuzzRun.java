@@ -30,7 +30,8 @@ final class FuzzRun {
         List<String> command = new ArrayList<>(List.of(
                 ChildJvm.JAVA,
                 "-Xmx900m",
-                "-XX:+UseSerialGC",
+                "-XX:+NeverActAsServerClassMachine",
+                "-XX:TieredStopAtLevel=4", // the previous flag alone would disable the optimizing compiler
                 "-ea",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                 "-Djava.net.preferIPv4Stack=true",

@@ -83,7 +83,7 @@ final class Forks implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
                 "-Xmx2g",
-                "-XX:+UseSerialGC",
+                "-XX:+NeverActAsServerClassMachine",
                 "-XX:TieredStopAtLevel=" + (task.isShort() ? 1 : 4),
                 "-Djava.io.tmpdir=" + folder,
                 "-Djava.net.preferIPv4Stack=true",

@@ -73,7 +73,7 @@ final class ApplicationProcessTest {
         List<String> command = new ArrayList<>(List.of(
                 ChildJvm.JAVA,
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
+                "-XX:+NeverActAsServerClassMachine",
                 "-cp",
                 "generated" + File.pathSeparator + ChildJvm.CLASS_PATH));
         command.addAll(List.of(arguments));

@@ -62,7 +62,7 @@ public final class Sandbox implements AutoCloseable {
     private Child java(Build build, String name, List<String> launch, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC", // these two shorten the start, which is most of a child's life
+                "-XX:+NeverActAsServerClassMachine", // these two shorten the start, which is most of a child's life
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData", // a killed JVM would leave this file behind
                 "-Djava.io.tmpdir=" + directory));
