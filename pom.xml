@@ -92,8 +92,9 @@
     <pando.excludedTags>slow</pando.excludedTags>
     <!-- Most tests end before the optimizing JIT compiler and G1 pay off, and spend much of their time loading classes.
          NeverActAsServerClassMachine, here and in .mvn/jvm.config, makes the serial garbage collector the default.
-         UseSerialGC would keep the JVM from starting if the user has chosen another one. -->
-    <pando.quickJvm>-XX:TieredStopAtLevel=1 -XX:+NeverActAsServerClassMachine -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</pando.quickJvm>
+         UseSerialGC would keep the JVM from starting if the user has chosen another one.
+         IgnoreUnrecognizedVMOptions lets a JVM without that flag start too. -->
+    <pando.quickJvm>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+NeverActAsServerClassMachine -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</pando.quickJvm>
     <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <!-- The flags for modules whose slow tests compute for minutes. The profile "full" gives them the JVM's defaults. -->
     <pando.longTestJvm>${pando.quickJvm}</pando.longTestJvm>
