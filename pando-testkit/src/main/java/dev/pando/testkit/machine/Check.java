@@ -12,7 +12,9 @@ enum Check {
             "Depend only on the commands and the CommandContext: use its timeMs() and random(), and iterate over"
                     + " sorted or linked collections instead of hash tables."),
     INCOMPLETE_SNAPSHOT(
-            "IncompleteSnapshot", "Write the whole state in snapshot() or view(), and read all of it in restore()."),
+            "IncompleteSnapshot",
+            "Write the whole state in snapshot() or view(), and read all of it in restore()."
+                    + " In a service, keep no state in static or transient fields."),
     MUTABLE_VIEW("MutableView", "Copy the state in view(), or let the view refer only to immutable data."),
     INCOMPLETE_CHECKPOINT(
             "IncompleteSnapshot",

@@ -266,7 +266,8 @@ final class DefectiveMachinesTest {
                         The first difference is at command "C" at index N.
                         The result is "ok2" on an instance that was never restored, but "ok1" on one restored from snapshots.
                         The snapshot after index N loses state. Field 'count' is 1 before, but 0 after the restore.
-                        Write the whole state in snapshot() or view(), and read all of it in restore().
+                        Write the whole state in snapshot() or view(), and read all of it in restore(). \
+                        In a service, keep no state in static or transient fields.
                         To run this seed again, call .seed(1L) before .run().""");
         assertThat(failure(simulation.seed(1L), "IncompleteSnapshot")).hasMessage(violation.getMessage());
     }

@@ -79,7 +79,7 @@ class Sockets {
             return new IOException("Can't listen on " + address + ": " + cause + ". Choose another port.", e);
         }
         BindException explained = new BindException("Can't listen on " + address + ": port " + address.port()
-                + " is in use by another program. Stop that program or choose another port.");
+                + " is in use by a running member or another program. Stop it or choose another port.");
         explained.initCause(e);
         return explained;
     }

@@ -91,7 +91,7 @@ final class TcpTransportTest {
             assertThatThrownBy(() -> transport().listen(address, acceptor))
                     .isInstanceOf(BindException.class)
                     .hasMessage("Can't listen on " + address + ": port " + other.getLocalPort()
-                            + " is in use by another program. Stop that program or choose another port.");
+                            + " is in use by a running member or another program. Stop it or choose another port.");
         }
     }
 
