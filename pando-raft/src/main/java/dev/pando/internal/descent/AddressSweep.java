@@ -3,6 +3,7 @@ package dev.pando.internal.descent;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.ProbeConnection;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -96,18 +97,18 @@ public final class AddressSweep {
     /** The connection to one address. Creating a probe starts the connection and its timeout. */
     private final class Probe implements ConnectionHandler {
         private final String address;
-        private final EventLoop.Timer timeout;
-        private final Connection connection;
+        private final ProbeConnection connection;
 
         Probe(String address) {
             this.address = address;
-            this.timeout = loop.schedule(timeoutNanos, this::end);
-            this.connection = transport.connect(address, hello, this);
+            this.connection = new ProbeConnection(loop, transport, address, hello, this, timeoutNanos, this::onEnded);
         }
 
         void end() {
-            timeout.cancel();
-            connection.close();
+            connection.finish(this::onEnded);
+        }
+
+        private void onEnded() {
             probes.remove(this);
             finishIfIdle();
         }

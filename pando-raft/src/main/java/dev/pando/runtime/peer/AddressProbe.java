@@ -4,6 +4,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.ProbeConnection;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -20,9 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class AddressProbe implements ConnectionHandler {
     private final long ownIncarnation;
     private final Consumer<Answer> onResult;
-    private final EventLoop.Timer timeout;
-    private final Connection connection;
-    private boolean isFinished;
+    private final ProbeConnection connection;
 
     /**
      * The probe's result.
@@ -57,20 +56,20 @@ public final class AddressProbe implements ConnectionHandler {
             Consumer<Answer> onResult) {
         this.ownIncarnation = ownIncarnation;
         this.onResult = onResult;
-        this.timeout = loop.schedule(
-                timeoutNanos,
-                () -> finish(new Answer(null, false, false, false, "No process at that address responded in time.")));
+        Answer timedOut = new Answer(null, false, false, false, "No process at that address responded in time.");
         Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, cluster, null, member, 0, 0, ownIncarnation);
-        this.connection = transport.connect(address, hello, LoopHandlers.on(loop, this));
+        this.connection = new ProbeConnection(
+                loop,
+                transport,
+                address,
+                hello,
+                LoopHandlers.on(loop, this),
+                timeoutNanos,
+                () -> onResult.accept(timedOut));
     }
 
     private void finish(Answer answer) {
-        if (!isFinished) {
-            isFinished = true;
-            timeout.cancel();
-            connection.close();
-            onResult.accept(answer);
-        }
+        connection.finish(() -> onResult.accept(answer));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.pando.runtime.peer;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.ProbeConnection;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -19,10 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatusProbe implements ConnectionHandler {
     private final Consumer<Result> onResult;
-    private final EventLoop.Timer timeout;
-    private final Connection connection;
+    private final ProbeConnection connection;
     private Verdict.@Nullable Welcome welcome;
-    private boolean isFinished;
 
     /**
      * The probe's result.
@@ -42,8 +41,9 @@ public final class StatusProbe implements ConnectionHandler {
             long timeoutNanos,
             Consumer<Result> onResult) {
         this.onResult = onResult;
-        this.timeout = loop.schedule(timeoutNanos, () -> finish(null, "There was no response in time."));
-        this.connection = transport.connect(address, hello(incarnation), LoopHandlers.on(loop, this));
+        Runnable onTimeout = () -> onResult.accept(new Result(welcome, null, "There was no response in time."));
+        this.connection = new ProbeConnection(
+                loop, transport, address, hello(incarnation), LoopHandlers.on(loop, this), timeoutNanos, onTimeout);
     }
 
     /** Returns the handshake of a client that needs no grant to see the status, because it is a member's process. */
@@ -53,16 +53,11 @@ public final class StatusProbe implements ConnectionHandler {
 
     /** Ends the probe without calling back. */
     public void cancel() {
-        isFinished = true;
-        timeout.cancel();
-        connection.close();
+        connection.cancel();
     }
 
     private void finish(Packet.@Nullable StatusReply status, String detail) {
-        if (!isFinished) {
-            cancel();
-            onResult.accept(new Result(welcome, status, detail));
-        }
+        connection.finish(() -> onResult.accept(new Result(welcome, status, detail)));
     }
 
     @Override
