@@ -66,7 +66,7 @@ final class FleetRecoveryMutants {
                     "A host that has lost its disk forms a second fleet before its own can claim it.",
                     RAFT.edit(
                             "host/agent/FleetServer",
-                            "if (!agent.isStandalone() || !host.views().isEmpty()) {",
+                            "if (!enrolment.isStandalone() || !host.views().isEmpty()) {",
                             "if (true) {")),
             mutant(
                     "disaster-reused-address-merges-fleets",

@@ -3,6 +3,7 @@ package dev.pando.host.agent;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.Fleet;
+import dev.pando.HostStatus;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.access.HostCaller;
@@ -59,19 +60,17 @@ public final class FleetAgent implements Hosts {
 
     private static final long MIN_JOIN_NANOS = 10_000_000_000L;
 
-    final FleetHost host;
-    final FleetHost.Resources resources;
-    final Async async;
-    final Enrolment enrolment;
-    final HostGuard guard;
-    final CopyDetector copies;
+    private final FleetHost host;
+    private final FleetHost.Resources resources;
+    private final Async async;
+    private final Enrolment enrolment;
+    private final HostGuard guard;
+    private final CopyDetector copies;
     private final EmptyHosts emptyHosts;
-    final StandaloneRecoveries standaloneRecoveries;
+    private final StandaloneRecoveries standaloneRecoveries;
     private final LostPeerDialler lostPeers;
-    final StandaloneScreening standaloneScreening;
-    final Activations activations = new Activations();
-    final GroupChanges groupChanges;
-
+    private final Activations activations = new Activations();
+    private final GroupChanges groupChanges;
     private final LocalFleet local;
     private final HostRequests requests;
     private final HostCalls calls;
@@ -84,7 +83,7 @@ public final class FleetAgent implements Hosts {
 
     // The recurring jobs. Each has at most one run in flight.
     private final SingleFlight reviewFence = new SingleFlight(this::reviewFence);
-    final SingleFlight enrol;
+    private final SingleFlight enrol;
     private final SingleFlight lookForOriginal;
     private final SingleFlight reviewAlarm = new SingleFlight(this::reviewAlarm);
     private final SingleFlight refresh = new SingleFlight(this::refresh);
@@ -114,7 +113,7 @@ public final class FleetAgent implements Hosts {
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
 
-        this.standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
+        StandaloneScreening standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
         this.enrolment = new Enrolment(host, resources, this, async, screening, guard, this::saveMetadata);
         this.local = new LocalFleet(resources, enrolment, guard);
@@ -126,7 +125,18 @@ public final class FleetAgent implements Hosts {
         this.groupChanges = new GroupChanges(calls, local, emptyHosts, this::wake, enrolment, requests, direct);
         this.rounds = new ReconcileRounds(host, local, enrolment, direct, former);
         this.describer = new HostDescriber(host, resources, local, enrolment, guard);
-        this.server = new FleetServer(this, local, describer);
+        this.server = new FleetServer(
+                calls,
+                local,
+                describer,
+                enrolment,
+                guard,
+                copies,
+                standaloneRecoveries,
+                standaloneScreening,
+                activations,
+                groupChanges,
+                new ServerJobs());
     }
 
     public boolean isStandalone() {
@@ -244,6 +254,11 @@ public final class FleetAgent implements Hosts {
         return local.hosts();
     }
 
+    /** See {@link RecoveryCounts#of}. */
+    public HostStatus.RecoveryState recoveryState(List<ReplicaView> replicas) {
+        return RecoveryCounts.of(host, guard, state(), replicas);
+    }
+
     /** Fails the calls in flight, and ends all work. */
     public void close() {
         async.loop().close();
@@ -262,7 +277,7 @@ public final class FleetAgent implements Hosts {
     }
 
     /** Like {@link LocalFleet#metadata}, but waits some time for a replica that is about to start. */
-    CompletableFuture<MetadataGroup> awaitMetadata() {
+    private CompletableFuture<MetadataGroup> awaitMetadata() {
         long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
         return async.retry(
                 () -> {
@@ -285,7 +300,7 @@ public final class FleetAgent implements Hosts {
     }
 
     /** Reacts to a change of the metadata, its leader, or a replica. Called by any thread. */
-    void wake() {
+    private void wake() {
         if (isStandalone()) {
             return;
         }
@@ -430,5 +445,27 @@ public final class FleetAgent implements Hosts {
         return isHostReady
                 && attached.group().controller().isPresent()
                 && !local.lineage().isDissolved();
+    }
+
+    private final class ServerJobs implements FleetServer.Jobs {
+        @Override
+        public void wake() {
+            FleetAgent.this.wake();
+        }
+
+        @Override
+        public void enrol() {
+            enrol.run();
+        }
+
+        @Override
+        public void check(String group) {
+            FleetAgent.this.check(group, /* atOnce= */ true);
+        }
+
+        @Override
+        public CompletableFuture<MetadataGroup> awaitMetadata() {
+            return FleetAgent.this.awaitMetadata();
+        }
     }
 }

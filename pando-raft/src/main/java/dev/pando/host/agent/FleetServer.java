@@ -57,23 +57,67 @@ final class FleetServer {
     private static final Set<Operation> PLACING = EnumSet.of(
             Operation.START, Operation.RESTORE, Operation.JOIN, Operation.JOIN_AS_READ_REPLICA, Operation.TAKE_OVER);
 
-    private final FleetAgent agent;
     private final FleetHost host;
     private final FleetHost.Resources resources;
+    private final Async async;
+    private final HostCalls calls;
     private final LocalFleet local;
     private final HostDescriber describer;
+    private final Enrolment enrolment;
+    private final HostGuard guard;
+    private final CopyDetector copies;
+    private final StandaloneRecoveries standaloneRecoveries;
+    private final StandaloneScreening standaloneScreening;
+    private final Activations activations;
+    private final GroupChanges groupChanges;
+    private final Jobs jobs;
 
     private final List<LongPoll> polls = new ArrayList<>();
 
     /** A request that waits until an operation differs from the one that it has seen. */
     private record LongPoll(OperationRecord seen, CompletableFuture<Boolean> changed) {}
 
-    FleetServer(FleetAgent agent, LocalFleet local, HostDescriber describer) {
-        this.describer = describer;
-        this.agent = agent;
+    /** The host's recurring work, which a request may start early or wait for. */
+    interface Jobs {
+        /** Schedules a reaction to a change of the host's fleet or fence. */
+        void wake();
+
+        /** Takes the next step of the {@link Enrolment}. */
+        void enrol();
+
+        /** Schedules an immediate comparison of a group's replica with the metadata. */
+        void check(String group);
+
+        /** Like {@link LocalFleet#metadata}, but waits some time for a replica that is about to start. */
+        CompletableFuture<MetadataGroup> awaitMetadata();
+    }
+
+    FleetServer(
+            HostCalls calls,
+            LocalFleet local,
+            HostDescriber describer,
+            Enrolment enrolment,
+            HostGuard guard,
+            CopyDetector copies,
+            StandaloneRecoveries standaloneRecoveries,
+            StandaloneScreening standaloneScreening,
+            Activations activations,
+            GroupChanges groupChanges,
+            Jobs jobs) {
+        this.host = calls.host();
+        this.resources = calls.resources();
+        this.async = calls.async();
+        this.calls = calls;
         this.local = local;
-        this.host = agent.host;
-        this.resources = agent.resources;
+        this.describer = describer;
+        this.enrolment = enrolment;
+        this.guard = guard;
+        this.copies = copies;
+        this.standaloneRecoveries = standaloneRecoveries;
+        this.standaloneScreening = standaloneScreening;
+        this.activations = activations;
+        this.groupChanges = groupChanges;
+        this.jobs = jobs;
     }
 
     CompletableFuture<?> serve(Request<?> request, HostCaller caller) {
@@ -92,27 +136,27 @@ final class FleetServer {
         } else if (request instanceof Request.Step step) {
             return step(step);
         } else if (request instanceof Request.Bootstrap bootstrap) {
-            return bootstrap(bootstrap).whenComplete((done, failure) -> agent.wake());
+            return bootstrap(bootstrap).whenComplete((done, failure) -> jobs.wake());
         } else if (request instanceof Request.Enrol enrol) {
-            return enrol(enrol.with()).whenComplete((done, failure) -> agent.wake());
+            return enrol(enrol.with()).whenComplete((done, failure) -> jobs.wake());
         } else if (request instanceof Request.Export export) {
             return completedFuture(export(export));
         } else if (request instanceof Request.Supersede announcement) {
-            return agent.standaloneRecoveries.onAnnounced(announcement);
+            return standaloneRecoveries.onAnnounced(announcement);
         } else if (request instanceof Request.Introduce introduction) {
             return onIntroduced(introduction.host());
         } else if (request instanceof Request.GiveUpOld declaration) {
-            return giveUpOld(declaration.host()).whenComplete((done, failure) -> agent.wake());
+            return giveUpOld(declaration.host()).whenComplete((done, failure) -> jobs.wake());
         } else if (request instanceof Request.DismissAlarm) {
-            return completedFuture(agent.guard.endAlarm());
+            return completedFuture(guard.endAlarm());
         } else if (request instanceof Request.Screen) {
-            return completedFuture(agent.standaloneScreening.evidence());
+            return completedFuture(standaloneScreening.evidence());
         } else if (request instanceof Request.ListTrash) {
             return completedFuture(view.trash(host.trashEntries()));
         } else if (request instanceof Request.Untrash untrash) {
             return untrash(untrash.group(), untrash.cluster());
         } else if (request instanceof Request.Unfence unfence) {
-            return unfence(unfence.host()).whenComplete((done, failure) -> agent.wake());
+            return unfence(unfence.host()).whenComplete((done, failure) -> jobs.wake());
         } else if (request instanceof Request.Merge merge) {
             return merge(merge);
         } else if (request instanceof Request.Cede cede) {
@@ -122,20 +166,20 @@ final class FleetServer {
     }
 
     private CompletableFuture<Boolean> onIntroduced(HostInfo other) {
-        if (agent.enrolment.hasFleet()) {
-            return other.hasFleet() ? agent.copies.onIntroduced(other) : completedFuture(false);
+        if (enrolment.hasFleet()) {
+            return other.hasFleet() ? copies.onIntroduced(other) : completedFuture(false);
         }
-        return completedFuture(agent.standaloneRecoveries.onIntroduced(other));
+        return completedFuture(standaloneRecoveries.onIntroduced(other));
     }
 
     private CompletableFuture<Boolean> giveUpOld(MemberId expected) {
         if (!expected.equals(resources.directory().id())) {
             throw new NotDoneException("Another host now runs at " + resources.address() + ". Retry.");
         }
-        if (agent.enrolment.hasFleet()) {
-            return agent.copies.giveUpOld().thenApply(done -> agent.standaloneRecoveries.giveUpOld());
+        if (enrolment.hasFleet()) {
+            return copies.giveUpOld().thenApply(done -> standaloneRecoveries.giveUpOld());
         }
-        return completedFuture(agent.standaloneRecoveries.giveUpOld());
+        return completedFuture(standaloneRecoveries.giveUpOld());
     }
 
     /** Wakes a quiescent group with a read barrier, whose result does not matter. */
@@ -193,25 +237,25 @@ final class FleetServer {
 
     /** Enters the inviter's fleet. If that does not list this host's address, a fleet that does may claim it first. */
     private CompletableFuture<Boolean> enrol(HostInfo inviter) {
-        ClusterId before = agent.enrolment.fleet();
+        ClusterId before = enrolment.fleet();
         boolean isListed = inviter.neighbours().contains(resources.address());
         CompletableFuture<Boolean> mayEnter = completedFuture(true);
         if (!isListed) {
             mayEnter = awaitClaims();
         }
-        return mayEnter.thenCompose(done -> agent.enrolment.meet(inviter)).whenComplete((isShared, failure) -> {
-            if (!before.equals(ClusterId.UNKNOWN) && !before.equals(agent.enrolment.fleet())) {
-                agent.enrol.run(); // replaces the former fleet's replica without waiting for a tick
+        return mayEnter.thenCompose(done -> enrolment.meet(inviter)).whenComplete((isShared, failure) -> {
+            if (!before.equals(ClusterId.UNKNOWN) && !before.equals(enrolment.fleet())) {
+                jobs.enrol(); // replaces the former fleet's replica without waiting for a tick
             }
         });
     }
 
     /** Lets a host that may have lost its disk return to the fleet that had its address. */
     private CompletableFuture<Boolean> awaitClaims() {
-        if (!agent.isStandalone() || !host.views().isEmpty()) {
+        if (!enrolment.isStandalone() || !host.views().isEmpty()) {
             return completedFuture(true);
         }
-        return agent.groupChanges.followClaimants();
+        return groupChanges.followClaimants();
     }
 
     /** Takes the replica of a name's owner out of the trash. */
@@ -221,7 +265,7 @@ final class FleetServer {
                 throw new NotDoneException(
                         "Cluster " + cluster + " does not own the name '" + name + "', so it stays in the trash.");
             }
-            return agent.async.onLoop(host.untrash(name, cluster)).handle((done, failure) -> {
+            return async.onLoop(host.untrash(name, cluster)).handle((done, failure) -> {
                 // A replica that was fenced comes back fenced, and so fails to resume. The Reconciler resumes it later.
                 ReplicaView replica = host.view(name);
                 boolean isBack = replica != null && replica.cluster().equals(cluster);
@@ -235,17 +279,17 @@ final class FleetServer {
 
     /** Lifts the host's fence for an operator. Returns false if it has none, or is not the expected host. */
     private CompletableFuture<Boolean> unfence(MemberId expected) {
-        HostFence fence = agent.guard.fence().orElse(null);
+        HostFence fence = guard.fence().orElse(null);
         if (fence == null || !expected.equals(resources.directory().id())) {
             return completedFuture(false);
         }
-        ClusterId fleet = agent.enrolment.fleet();
+        ClusterId fleet = enrolment.fleet();
         if (fence.kind() == HostFence.Kind.REBUILT_COPY) {
             // This fence covers the whole fleet. Each host lifts its own when it sees the mark cleared.
             return local.metadata().submit(new Command.MarkCopy(fleet, /* isCopy= */ false));
         }
-        agent.enrolment.save(fleet, agent.enrolment.contacts()); // the operator has confirmed the present address
-        return agent.guard.lift().thenApply(done -> true);
+        enrolment.save(fleet, enrolment.contacts()); // the operator has confirmed the present address
+        return guard.lift().thenApply(done -> true);
     }
 
     /** Tells a client whether a group runs here, and which clusters own its name. Works without a quorum too. */
@@ -259,10 +303,10 @@ final class FleetServer {
             }
             return new Request.Location(
                     visible,
-                    agent.enrolment.hasFleet(),
+                    enrolment.hasFleet(),
                     confirmedOwners(name, replica, isCurrent),
                     Optional.of(ownershipOf(name, replica)),
-                    agent.guard.alarm());
+                    guard.alarm());
         });
     }
 
@@ -278,7 +322,7 @@ final class FleetServer {
         Metadata state = local.state();
         boolean isReliable = isCurrent
                 && state.whyIncomplete().isEmpty()
-                && agent.guard.fence().isEmpty();
+                && guard.fence().isEmpty();
         if (!isReliable || isAwaitingDecision(replica)) {
             return Optional.empty();
         }
@@ -291,7 +335,7 @@ final class FleetServer {
 
     /** Returns which clusters have lost a name, and why the group is down. A fenced host reports only its fence. */
     private Ownership ownershipOf(String name, @Nullable ReplicaView replica) {
-        if (agent.guard.fence().isPresent()) {
+        if (guard.fence().isPresent()) {
             return new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), local.whyNotEnrolled());
         }
         Metadata state = local.state();
@@ -336,14 +380,14 @@ final class FleetServer {
         if (!request.seen().equals(Optional.of(operation.summary()))) {
             return completedFuture(true);
         }
-        CompletableFuture<Boolean> changed = agent.async.after(FOLLOW_NANOS);
+        CompletableFuture<Boolean> changed = async.after(FOLLOW_NANOS);
         polls.add(new LongPoll(operation, changed));
         return changed;
     }
 
     /** Deletes the backups of finished restores before the caller learns of their end. Returns the given state. */
     private CompletableFuture<Metadata> releaseUploads(Metadata state) {
-        return agent.async.onLoop(host.releaseUploads(state)).thenApply(released -> state);
+        return async.onLoop(host.releaseUploads(state)).thenApply(released -> state);
     }
 
     /** Ends the waits for the operations that have changed. Called after the metadata may have changed. */
@@ -397,22 +441,22 @@ final class FleetServer {
     }
 
     private CompletableFuture<GroupRecord> runStep(String name, Operate operation, Metadata state) {
-        CompletableFuture<?> done = agent.async.onLoop(host.run(operation));
+        CompletableFuture<?> done = async.onLoop(host.run(operation));
         boolean isCreation = state.bindings().containsKey(operation.cluster());
         if (isCreation) {
             // The launch completes only after the activation, for which the controller needs this response.
-            return agent.activations
+            return activations
                     .whenReady(operation.cluster(), done)
                     .thenApply(member -> Reconciler.describe(name, member));
         }
         return done.thenApply(result -> {
-            agent.check(name, /* atOnce= */ true);
+            jobs.check(name);
             return GroupRecord.withoutMembers(name, operation.cluster());
         });
     }
 
     private void requireFleet(ClusterId fleet) {
-        if (!fleet.equals(agent.enrolment.fleet())) {
+        if (!fleet.equals(enrolment.fleet())) {
             throw new NoLeaderException("Host " + resources.address() + " does not belong to fleet " + fleet + ".");
         }
     }
@@ -422,28 +466,27 @@ final class FleetServer {
         if (request.replaced().equals(ClusterId.UNKNOWN)) {
             return awaitClaims().thenCompose(done -> formFleet(request));
         }
-        return Async.succeeds(agent.awaitMetadata().thenCompose(MetadataGroup::read))
+        return Async.succeeds(jobs.awaitMetadata().thenCompose(MetadataGroup::read))
                 .thenCompose(hasQuorum -> rebuildFleet(request, hasQuorum));
     }
 
     private CompletableFuture<Boolean> formFleet(Request.Bootstrap request) {
-        if (!agent.isStandalone()) {
+        if (!enrolment.isStandalone()) {
             return completedFuture(false);
         }
         List<HostRecord> expected =
                 request.expected().stream().map(HostRecord::expected).toList();
-        return agent.enrolment.bootstrap(/* isDeclared= */ false, expected, List.of(), List.of());
+        return enrolment.bootstrap(/* isDeclared= */ false, expected, List.of(), List.of());
     }
 
     private CompletableFuture<Boolean> rebuildFleet(Request.Bootstrap request, boolean hasQuorum) {
-        Enrolment enrolment = agent.enrolment;
         if (!request.replaced().equals(enrolment.fleet())) {
             return completedFuture(false);
         }
-        if (agent.guard.stopsMetadata()) {
+        if (guard.stopsMetadata()) {
             throw new NotDoneException(local.whyNotEnrolled());
         }
-        return new Rebuilder(enrolment, agent, hasQuorum)
+        return new Rebuilder(enrolment, calls, hasQuorum)
                 .rebuild(request.replaced(), local.state(), request.expected());
     }
 }

@@ -18,24 +18,23 @@ import java.util.List;
  * <em>orphan</em> is a kept cluster that does not own its name. A name is in <em>conflict</em> if several clusters own
  * it.
  */
-public final class RecoveryCounts {
+final class RecoveryCounts {
     private RecoveryCounts() {}
 
     /** @param replicas the host's replicas, without that of the metadata group */
-    public static HostStatus.RecoveryState of(FleetAgent agent, List<ReplicaView> replicas) {
-        boolean isHostFenced = agent.resources.directory().fences().ofHost().isPresent();
+    static HostStatus.RecoveryState of(FleetHost host, HostGuard guard, Metadata state, List<ReplicaView> replicas) {
+        boolean isHostFenced = guard.fence().isPresent();
         // A fenced replica is listed as stopped, with the reason for the fence as its problem.
         List<Standing.Kind> fenced = replicas.stream()
                 .filter(replica -> replica.state() == HostedGroup.State.STOPPED
                         && !replica.problem().isEmpty())
-                .map(replica -> agent.host.standingOf(replica.group()).kind())
+                .map(replica -> host.standingOf(replica.group()).kind())
                 .toList();
         // A pending replica waits for the metadata group to decide whether it may run.
         int pending = Collections.frequency(fenced, Standing.Kind.RECOVERED)
                 + Collections.frequency(fenced, Standing.Kind.UNREADABLE);
         int orphaned = Collections.frequency(fenced, Standing.Kind.ORPHAN);
 
-        Metadata state = agent.state();
         long lost = state.allGroups()
                 .filter(group -> !group.isOrphan() && state.isLost(group))
                 .count();
@@ -43,7 +42,7 @@ public final class RecoveryCounts {
                 .filter(name -> state.active(name).size() > 1)
                 .count();
 
-        List<TrashEntry> trash = agent.host.trashEntries();
+        List<TrashEntry> trash = host.trashEntries();
         long trashBytes = trash.stream().mapToLong(TrashEntry::bytes).sum();
         return new HostStatus.RecoveryState(
                 isHostFenced,
@@ -54,6 +53,6 @@ public final class RecoveryCounts {
                 (int) conflicts,
                 trash.size(),
                 trashBytes,
-                agent.guard.alarm().isPresent());
+                guard.alarm().isPresent());
     }
 }

@@ -5,7 +5,6 @@ import dev.pando.HostedGroup.State;
 import dev.pando.Member;
 import dev.pando.Status;
 import dev.pando.Vitals;
-import dev.pando.host.agent.RecoveryCounts;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.journal.Journal;
@@ -92,7 +91,7 @@ final class HostSummary {
                 summary.storage(host.watchdog.isDiskStalled(), host.journal.counts()),
                 new Vitals.Network(traffic.connections(), traffic.sentBytes(), traffic.receivedBytes()),
                 host.mux.connectedHosts(),
-                RecoveryCounts.of(host.fleet, summary.views),
+                host.fleet.recoveryState(summary.views),
                 host.access.status());
     }
 
