@@ -20,7 +20,7 @@ final class FleetRecoveryMutants {
             mutant(
                     "disaster-running-replica-ignores-news",
                     "A host learns from another that a cluster has lost its name, and leaves its replica running.",
-                    RAFT.edit("host/agent/Screening", "return fence(host.views());", "return completedFuture(true);")),
+                    RAFT.edit("host/agent/Screening", "return fence(host.views());", "return completedFuture(null);")),
             mutant(
                     "disaster-rolled-back-leader-keeps-serving",
                     "A host learns that a running leader lacks a committed change of members, and does not stop it.",

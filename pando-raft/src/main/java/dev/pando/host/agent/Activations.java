@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Activations {
     /** The held members, each with the future that releases it. */
-    private final Map<LocalMember, CompletableFuture<Boolean>> held = new LinkedHashMap<>();
+    private final Map<LocalMember, CompletableFuture<Void>> held = new LinkedHashMap<>();
 
     /** The pending results of {@link #whenReady}. */
     private final Map<ClusterId, CompletableFuture<LocalMember>> launching = new HashMap<>();
@@ -47,7 +47,7 @@ final class Activations {
     }
 
     /** Holds a member that has become ready. Its launch waits for {@code release}. */
-    void hold(LocalMember member, CompletableFuture<Boolean> release) {
+    void hold(LocalMember member, CompletableFuture<Void> release) {
         held.put(member, release);
         CompletableFuture<LocalMember> ready = launching.get(member.cluster());
         if (ready != null) {
@@ -70,9 +70,9 @@ final class Activations {
         }
         Request.Find find = new Request.Find(member.group().orElseThrow());
         return hosts.call(leader.address(), find).thenAccept(found -> {
-            CompletableFuture<Boolean> release = held.get(member);
+            CompletableFuture<Void> release = held.get(member);
             if (release != null && found.replica().cluster().equals(member.cluster())) {
-                release.complete(true);
+                release.complete(null);
             }
         });
     }
@@ -86,10 +86,10 @@ final class Activations {
         while (entries.hasNext()) {
             var entry = entries.next();
             LocalMember member = entry.getKey();
-            CompletableFuture<Boolean> release = entry.getValue();
+            CompletableFuture<Void> release = entry.getValue();
             boolean isForeign = !lineage.hasIssued(member.cluster());
             if (isForeign || isActivated(member, state)) {
-                release.complete(true);
+                release.complete(null);
             }
             if (release.isDone()) { // also if the replica has stopped
                 entries.remove();

@@ -81,27 +81,26 @@ final class Claims {
      *
      * @param isEnrolling whether the replicas come with a host that the fleet has not enrolled
      */
-    CompletableFuture<Boolean> submit(List<ReplicaView> replicas, boolean isEnrolling) {
+    CompletableFuture<Void> submit(List<ReplicaView> replicas, boolean isEnrolling) {
         replicas.stream()
                 .map(ReplicaView::group)
                 .filter(name -> host.standingOf(name).isFenced())
                 .forEach(fenced::add);
         if (replicas.stream().noneMatch(replica -> isUnknown(replica) || hasUnknownRival(replica))) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return group.read()
                 .thenCompose(state -> surveyAndClaim(replicas, isEnrolling, state))
                 .thenCompose(done -> group.read())
-                .thenApply(state -> {
+                .thenAccept(state -> {
                     if (replicas.stream().anyMatch(this::isUnknown)) {
                         throw new NoLeaderException("The fleet has not yet decided on all of the host's groups.");
                     }
-                    return true;
                 });
     }
 
     /** Only a recovered cluster can depose an owner, so only the groups of those clusters are surveyed. */
-    private CompletableFuture<Boolean> surveyAndClaim(List<ReplicaView> replicas, boolean isEnrolling, Metadata state) {
+    private CompletableFuture<Void> surveyAndClaim(List<ReplicaView> replicas, boolean isEnrolling, Metadata state) {
         List<ReplicaView> unknown = replicas.stream().filter(this::isUnknown).toList();
         List<ReplicaView> recovered = unknown.stream()
                 .filter(replica -> !successionOf(replica, state).predecessors().isEmpty())
@@ -131,10 +130,10 @@ final class Claims {
      * metadata may have gone back in time, or have been rebuilt from an older copy. The names must stay taken even if
      * their replicas are out of reach.
      */
-    CompletableFuture<Boolean> submitForgotten(Metadata former) {
+    CompletableFuture<Void> submitForgotten(Metadata former) {
         Metadata state = group.state();
         if (former.ledger().isEmpty() || state.ledger().isEmpty()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         List<Command.Claim> claims = former.allGroups()
                 .map(record -> new Command.Claim(
@@ -146,7 +145,7 @@ final class Claims {
         return commitInBatches(claims);
     }
 
-    private CompletableFuture<Boolean> commitInBatches(List<Command.Claim> claims) {
+    private CompletableFuture<Void> commitInBatches(List<Command.Claim> claims) {
         return Async.inOrder(Reconciler.batches(claims, CLAIMS_PER_COMMAND), this::commit);
     }
 
@@ -164,7 +163,7 @@ final class Claims {
         return Objections.hasUnknownRival(host.standingOf(replica.group()), group.state(), replica.group());
     }
 
-    private CompletableFuture<Boolean> commit(List<Command.Claim> claims) {
+    private CompletableFuture<?> commit(List<Command.Claim> claims) {
         if (group.state().ledger().isPresent()) {
             return group.decide(new Command.Import(claims));
         }
@@ -310,13 +309,13 @@ final class Claims {
                 .filter(this::ownsName)
                 .toList();
         if (owners.isEmpty()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return survey(owners, group.state()).thenCompose(survey -> liftConfirmedFences(owners, survey));
     }
 
     /** Checks the ownership again after a linearizable read, because the local metadata may be outdated. */
-    private CompletableFuture<List<Boolean>> liftConfirmedFences(List<ReplicaView> owners, Survey survey) {
+    private CompletableFuture<?> liftConfirmedFences(List<ReplicaView> owners, Survey survey) {
         return group.read().thenCompose(state -> {
             List<ReplicaView> confirmed = owners.stream()
                     .filter(this::ownsName)
@@ -326,10 +325,10 @@ final class Claims {
         });
     }
 
-    private CompletableFuture<Boolean> liftFence(ReplicaView replica, Metadata state) {
+    private CompletableFuture<Void> liftFence(ReplicaView replica, Metadata state) {
         screening.confirmOwner(replica.cluster());
         Standing owner = Objections.standing(Standing.Kind.OWNER, state, replica.group(), replica.cluster());
-        return Async.succeeds(async.onLoop(host.setStanding(replica.group(), owner)));
+        return Async.settled(async.onLoop(host.setStanding(replica.group(), owner)));
     }
 
     private boolean ownsName(ReplicaView replica) {

@@ -74,7 +74,7 @@ final class CopyDetector {
             return completedFuture(other.fleet().equals(own.fleet()));
         }
         if (isTwin(other)) {
-            CompletableFuture<Boolean> done =
+            CompletableFuture<Void> done =
                     isReplacedBy(other, own) ? guard.fenceAsCopyOf(other.address()) : meetTwin(other);
             return done.thenApply(unused -> false);
         }
@@ -97,21 +97,21 @@ final class CopyDetector {
     }
 
     /** Acts on a twin, and lets it do the same, because the old side does not know the new side's addresses. */
-    private CompletableFuture<Boolean> meetTwin(HostInfo twin) {
+    private CompletableFuture<Void> meetTwin(HostInfo twin) {
         return compareWithTwin(twin).thenCompose(done -> introduceTo(twin));
     }
 
-    private CompletableFuture<Boolean> introduceTo(HostInfo other) {
+    private CompletableFuture<Void> introduceTo(HostInfo other) {
         if (guard.stopsMetadata() || other.details().isCopy() || !other.knowsDeclarations()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         Hosts asClient = calls::callAsClient;
-        return Async.succeeds(asClient.within(guard.async(), 2 * resources.electionNanos())
+        return Async.settled(asClient.within(guard.async(), 2 * resources.electionNanos())
                 .call(other.address(), new Request.Introduce(self.get())));
     }
 
     /** Handles {@link Request.Introduce}. */
-    CompletableFuture<Boolean> onIntroduced(HostInfo other) {
+    CompletableFuture<Void> onIntroduced(HostInfo other) {
         if (isTwin(other)) {
             return compareWithTwin(other);
         }
@@ -122,13 +122,13 @@ final class CopyDetector {
         if (reportsConflict && own.isRebuildOf(other.fleet()) && own.mayBeRehearsalOf(other.lineage())) {
             raiseAboutRebuild(other, /* isNewSide= */ true);
         }
-        return completedFuture(true);
+        return completedFuture(null);
     }
 
-    private CompletableFuture<Boolean> compareWithTwin(HostInfo twin) {
+    private CompletableFuture<Void> compareWithTwin(HostInfo twin) {
         HostInfo own = self.get();
         if (isStopped(own) || isStopped(twin)) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         if (own.details().hasMoved() && !own.hasGivenUp(twin)) {
             // This host has not served at its new address yet, and its peers are still those of the original.
@@ -137,18 +137,18 @@ final class CopyDetector {
         if (twin.isRebuildOf(own.fleet())) {
             return isSupersededBy(twin, own)
                     .thenCompose(
-                            isSuperseded -> isSuperseded ? guard.fenceAsCopyOf(twin.address()) : completedFuture(true));
+                            isSuperseded -> isSuperseded ? guard.fenceAsCopyOf(twin.address()) : completedFuture(null));
         }
         if (own.isRebuildOf(twin.fleet())) {
             if (isOriginal(twin, own.originalsIn(twin.lineage()))) {
                 raiseAboutRebuild(twin, /* isNewSide= */ true);
             }
-            return completedFuture(true);
+            return completedFuture(null);
         }
         // A starting host must load its metadata to tell how another fleet is related to its own.
         boolean isLoading = own.details().metadataIndex() == 0 || twin.details().metadataIndex() == 0;
         if (isLoading && !own.fleet().equals(twin.fleet())) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         if (twin.hasGivenUp(own)) {
             return guard.fenceAsCopyOf(twin.address());
@@ -157,7 +157,7 @@ final class CopyDetector {
         if (!willTwinStop) {
             raiseAboutMove(twin, own);
         }
-        return completedFuture(true);
+        return completedFuture(null);
     }
 
     private static boolean isStopped(HostInfo host) {
@@ -231,34 +231,34 @@ final class CopyDetector {
                 .anyMatch(other -> other.fleet().equals(fleet) && test.test(other)));
     }
 
-    private CompletableFuture<Boolean> dispute(HostInfo rebuilt, List<Origin.Relocation> moved) {
+    private CompletableFuture<Void> dispute(HostInfo rebuilt, List<Origin.Relocation> moved) {
         if (guard.fence().isPresent() || guard.hasAlarm(RECOVERED)) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         List<MemberId> originals = moved.stream().map(Origin.Relocation::host).toList();
         return guard.set(new HostFence(HostFence.Kind.DISPUTED, rebuilt.address(), originals));
     }
 
     /** Ends a dispute if an original works in this fleet again, even if the rebuilt fleet is down. */
-    CompletableFuture<Boolean> reviewDispute() {
+    CompletableFuture<Void> reviewDispute() {
         if (!guard.isFencedAs(HostFence.Kind.DISPUTED)) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         List<MemberId> originals = guard.fence().orElseThrow().originals();
         return isAnyInFleet(contacts(), other -> other.hasQuorum() && originals.contains(other.id()))
-                .thenCompose(isRunning -> isRunning ? liftDispute() : completedFuture(true));
+                .thenCompose(isRunning -> isRunning ? liftDispute() : completedFuture(null));
     }
 
-    private CompletableFuture<Boolean> liftDispute() {
-        return guard.isFencedAs(HostFence.Kind.DISPUTED) ? guard.lift() : completedFuture(true);
+    private CompletableFuture<Void> liftDispute() {
+        return guard.isFencedAs(HostFence.Kind.DISPUTED) ? guard.lift() : completedFuture(null);
     }
 
     /** Checks whether this host's original runs at the previous address. Called at the start, and on every tick. */
-    CompletableFuture<Boolean> lookForOriginal() {
+    CompletableFuture<Void> lookForOriginal() {
         if (movedFrom.isEmpty() || guard.stopsMetadata()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
-        return findTwin(movedFrom).thenCompose(twin -> twin.map(this::meetTwin).orElseGet(() -> completedFuture(true)));
+        return findTwin(movedFrom).thenCompose(twin -> twin.map(this::meetTwin).orElseGet(() -> completedFuture(null)));
     }
 
     /**
@@ -269,7 +269,7 @@ final class CopyDetector {
     CompletableFuture<?> reviewAlarm(Function<HostInfo, CompletableFuture<Boolean>> meet) {
         HostConflict alarm = guard.alarm().orElse(null);
         if (alarm == null) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         if (alarm.cause() == MOVED) {
             return reviewMove(alarm);
@@ -280,7 +280,7 @@ final class CopyDetector {
             if (isLoaded && !own.provenance().isUndeclaredRebuild()) {
                 guard.endAlarm();
             }
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return hosts.call(alarm.otherHost(), new Request.Describe()).thenCompose(other -> {
             if (!other.isRebuildOf(fleet())) {
@@ -290,7 +290,7 @@ final class CopyDetector {
         });
     }
 
-    private CompletableFuture<?> reviewMove(HostConflict alarm) {
+    private CompletableFuture<Void> reviewMove(HostConflict alarm) {
         return findTwin(alarm.otherHost()).thenCompose(twin -> {
             if (twin.isPresent() && !isStopped(twin.get())) {
                 missedPolls = 0;
@@ -301,7 +301,7 @@ final class CopyDetector {
                 missedPolls = 0;
                 guard.endAlarm();
             }
-            return completedFuture(true);
+            return completedFuture(null);
         });
     }
 
@@ -309,7 +309,7 @@ final class CopyDetector {
      * Records that an operator has given up the other copies of this host's directory. If this host is fenced as a copy
      * of another, that host stops before this one resumes.
      */
-    CompletableFuture<Boolean> giveUpOld() {
+    CompletableFuture<Void> giveUpOld() {
         String other = guard.fence()
                 .filter(HostFence::isCopy)
                 .map(HostFence::otherHost)
@@ -328,7 +328,7 @@ final class CopyDetector {
             if (wasFenced) {
                 guard.eraseFence();
             }
-            CompletableFuture<Boolean> told = twin.map(this::introduceTo).orElseGet(() -> completedFuture(true));
+            CompletableFuture<Void> told = twin.map(this::introduceTo).orElseGet(() -> completedFuture(null));
             return wasFenced ? told.thenCompose(done -> guard.applyFence()) : told;
         });
     }

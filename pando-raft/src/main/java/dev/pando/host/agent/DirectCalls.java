@@ -67,7 +67,7 @@ final class DirectCalls {
                 .whenComplete((member, failure) -> starting.remove(cluster));
     }
 
-    private CompletableFuture<Boolean> removeObsoleteReplica(Reconciler reconciler, String name) {
+    private CompletableFuture<Void> removeObsoleteReplica(Reconciler reconciler, String name) {
         return reconciler.removeObsolete(Stream.ofNullable(host.view(name)).toList());
     }
 
@@ -86,9 +86,9 @@ final class DirectCalls {
     /** Undoes a failed start as far as possible, and then fails with the error for the caller. */
     private CompletableFuture<LocalMember> abandon(
             MetadataGroup group, Reconciler reconciler, String name, ClusterId cluster, Throwable failure) {
-        CompletableFuture<Boolean> undone =
+        CompletableFuture<Void> undone =
                 group.submit(new Command.Abandon(cluster)).thenCompose(done -> removeObsoleteReplica(reconciler, name));
-        return Async.succeeds(undone).thenCompose(done -> {
+        return Async.settled(undone).thenCompose(done -> {
             boolean hasLostRace = group.state().active(name).stream()
                     .anyMatch(owner -> !owner.cluster().equals(cluster));
             if (hasLostRace) {
@@ -121,7 +121,7 @@ final class DirectCalls {
      *
      * @param discarded the replica's cluster, or {@link ClusterId#UNKNOWN} if the host could not tell
      */
-    CompletableFuture<Boolean> forgetIfGone(MetadataGroup group, Hosts hosts, String name, ClusterId discarded) {
+    CompletableFuture<Void> forgetIfGone(MetadataGroup group, Hosts hosts, String name, ClusterId discarded) {
         boolean isOnlyCandidate =
                 discarded.equals(ClusterId.UNKNOWN) && group.state().named(name).size() == 1;
         List<GroupRecord> clusters = group.state().active(name).stream()

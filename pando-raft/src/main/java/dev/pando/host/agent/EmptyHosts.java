@@ -67,9 +67,9 @@ final class EmptyHosts {
         }
     }
 
-    private CompletableFuture<Boolean> enrolIfEmpty(String address, HostInfo other) {
+    private CompletableFuture<?> enrolIfEmpty(String address, HostInfo other) {
         if (!isEmpty(other)) {
-            return completedFuture(false);
+            return completedFuture(null);
         }
         return hosts.call(address, new Request.Enrol(self.get()));
     }

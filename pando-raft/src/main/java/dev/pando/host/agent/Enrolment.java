@@ -205,7 +205,7 @@ final class Enrolment {
     CompletableFuture<?> advance() {
         ReplicaView replica = host.view(GroupNames.METADATA);
         if (bootstrap.isRunning() || guard.stopsMetadata()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         if (replica != null && isOfOtherFleet(replica)) {
             return purgeAndAdvance(replica);
@@ -222,7 +222,7 @@ final class Enrolment {
             return Async.forAll(others, this::visit).thenRun(() -> launch(List.of()));
         }
         if (isStandalone()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return Census.take(hosts, others, other -> !other.hasFleet())
                 .thenCompose(census -> policyCheck.checkSeeds(census).thenApply(passed -> census))
@@ -248,18 +248,18 @@ final class Enrolment {
         return !hasFleet() || !mayBeOwn;
     }
 
-    private CompletableFuture<Boolean> purgeAndAdvance(ReplicaView replica) {
+    private CompletableFuture<Void> purgeAndAdvance(ReplicaView replica) {
         return async.onLoop(host.purge(replica)).thenCompose(purged -> {
             if (host.view(GroupNames.METADATA) != null) {
-                return completedFuture(true);
+                return completedFuture(null);
             }
-            return Async.succeeds(advance());
+            return Async.settled(advance());
         });
     }
 
     /** Meets the host at an address, if it responds. */
-    private CompletableFuture<Boolean> visit(String address) {
-        return Async.succeeds(hosts.call(address, new Request.Describe())
+    private CompletableFuture<Void> visit(String address) {
+        return Async.settled(hosts.call(address, new Request.Describe())
                 .whenComplete((other, failure) -> remoteQuorum.note(address, other))
                 .thenCompose(this::meet));
     }
@@ -284,9 +284,12 @@ final class Enrolment {
     CompletableFuture<Boolean> meet(HostInfo other) {
         remoteQuorum.note(other.address(), other); // an inviting host may be one that this host has never heard of
         ClusterId before = fleet();
-        CompletableFuture<Boolean> checked = screening
-                .meet(other)
-                .thenCompose(mayFollow -> mayFollow ? policyCheck.checkMeeting(other) : completedFuture(false));
+        CompletableFuture<Boolean> checked = screening.meet(other).thenCompose(mayFollow -> {
+            if (!mayFollow) {
+                return completedFuture(false);
+            }
+            return policyCheck.checkMeeting(other).thenApply(passed -> true);
+        });
         CompletableFuture<Boolean> prepared = checked.thenCompose(mayFollow -> {
             boolean leavesFleet = mayFollow && hasFleet() && other.succeeds(fleet());
             if (leavesFleet) {
@@ -355,7 +358,7 @@ final class Enrolment {
         }
         isLaunching = true;
         nextRepairNanos = async.loop().nanoTime() + RETRY_ELECTIONS * resources.electionNanos();
-        CompletableFuture<Boolean> launched;
+        CompletableFuture<Void> launched;
         if (replica == null) {
             launched = run(Operation.JOIN_AS_READ_REPLICA, fleet(), via);
         } else {
@@ -381,7 +384,7 @@ final class Enrolment {
      * Resumes the replica, and replaces it if that fails. A replica that resumes and then fails again is replaced too:
      * it conflicts with the leader's log, which may have gone back in time.
      */
-    private CompletableFuture<Boolean> repair(List<String> via) {
+    private CompletableFuture<Void> repair(List<String> via) {
         if (hasRetriedReplica && !via.isEmpty()) {
             hasRetriedReplica = false;
             return replace(via);
@@ -395,13 +398,13 @@ final class Enrolment {
         });
     }
 
-    private CompletableFuture<Boolean> replace(List<String> via) {
+    private CompletableFuture<Void> replace(List<String> via) {
         return saveMetadata.get().thenCompose(saved -> run(Operation.REPLACE, fleet(), via));
     }
 
-    private CompletableFuture<Boolean> enterOrFormFleet(Census census) {
+    private CompletableFuture<?> enterOrFormFleet(Census census) {
         if (hasFleet()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         for (HostInfo other : census.found()) {
             if (isCloneOf(other)) {
@@ -410,7 +413,7 @@ final class Enrolment {
             }
             boolean hasEntered = follow(other);
             if (hasEntered) {
-                return completedFuture(true);
+                return completedFuture(null);
             }
         }
         census.requireCompatible();
@@ -424,7 +427,7 @@ final class Enrolment {
         if (discovery == null) {
             startDiscovery();
         }
-        return completedFuture(true);
+        return completedFuture(null);
     }
 
     private void startDiscovery() {
@@ -439,7 +442,7 @@ final class Enrolment {
         async.onLoop(discovery).thenCompose(this::onDiscovered).whenComplete((done, failure) -> discovery = null);
     }
 
-    private CompletableFuture<Boolean> onDiscovered(Discovered found) {
+    private CompletableFuture<?> onDiscovered(Discovered found) {
         boolean isChosen = found.intent() == MemberBootstrap.Intent.START;
         if (isChosen && !hasFleet()) {
             List<HostRecord> peers = resources.options().peers().stream()
@@ -468,9 +471,9 @@ final class Enrolment {
     }
 
     /** Runs an operation on this host's replica of the metadata group. */
-    CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {
+    CompletableFuture<Void> run(Operation operation, ClusterId cluster, List<String> via) {
         Operate request = new Operate(/* id= */ 0, operation, GroupNames.METADATA, cluster, /* member= */ null, via);
-        return async.onLoop(host.run(request)).thenApply(done -> true);
+        return async.onLoop(host.run(request)).thenRun(() -> {});
     }
 
     /** Lists a new address among the contacts, so that a copy of this directory finds this host before it is enrolled. */

@@ -113,7 +113,8 @@ public final class FleetAgent implements Hosts {
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
 
-        StandaloneScreening standaloneScreening = new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
+        StandaloneScreening standaloneScreening =
+                new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
         this.enrolment = new Enrolment(host, resources, this, async, screening, guard, this::saveMetadata);
         this.local = new LocalFleet(resources, enrolment, guard);
@@ -217,20 +218,20 @@ public final class FleetAgent implements Hosts {
     }
 
     /** Runs the discarding of a replica, and frees the name if that was its owner's last one. */
-    public CompletableFuture<Boolean> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
+    public CompletableFuture<Void> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
         return groupChanges.discard(group, discarding);
     }
 
     /** Completes when callers may use a new replica. The caller completes the future itself if the replica stops. */
-    public CompletableFuture<Boolean> admit(LocalMember member) {
-        CompletableFuture<Boolean> release = new CompletableFuture<>();
+    public CompletableFuture<Void> admit(LocalMember member) {
+        CompletableFuture<Void> release = new CompletableFuture<>();
         if (enrolment.hasFleet()) {
             async.loop().execute(() -> {
                 activations.hold(member, release);
                 activations.release(state(), local.lineage());
             });
         } else {
-            release.complete(true);
+            release.complete(null);
         }
         return release;
     }
@@ -272,7 +273,7 @@ public final class FleetAgent implements Hosts {
     }
 
     private CompletableFuture<?> saveMetadata() {
-        return Async.succeeds(awaitMetadata().thenCompose(MetadataGroup::refresh))
+        return Async.settled(awaitMetadata().thenCompose(MetadataGroup::refresh))
                 .thenRun(() -> former.save(state()));
     }
 
@@ -362,7 +363,7 @@ public final class FleetAgent implements Hosts {
 
     private CompletableFuture<?> reviewFence() {
         return copies.reviewDispute()
-                .thenCompose(done -> local.group().map(guard::followCopyMark).orElseGet(() -> completedFuture(true)));
+                .thenCompose(done -> local.group().map(guard::followCopyMark).orElseGet(() -> completedFuture(null)));
     }
 
     private CompletableFuture<?> reviewAlarm() {
@@ -435,7 +436,7 @@ public final class FleetAgent implements Hosts {
     private CompletableFuture<?> reconcile() {
         Attachment attached = local.attachment();
         if (attached == null || !mayReconcile(attached)) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return rounds.run(attached);
     }

@@ -31,7 +31,7 @@ final class FleetBootstrap {
     private final Enrolment enrolment;
 
     /** Completes when the replica that an interrupted rebuild had set aside is back from the trash. */
-    private CompletableFuture<?> untrashing = completedFuture(true);
+    private CompletableFuture<?> untrashing = completedFuture(null);
 
     private boolean isRunning;
 
@@ -53,6 +53,7 @@ final class FleetBootstrap {
      * @param expected the hosts that are to enter the fleet
      * @param predecessors the fleets that this one replaces
      * @param inheritance the commands that carry over a predecessor's records
+     * @return false if this host is already starting a fleet
      */
     CompletableFuture<Boolean> run(
             boolean isDeclared, List<HostRecord> expected, List<ClusterId> predecessors, List<Command> inheritance) {
@@ -74,8 +75,7 @@ final class FleetBootstrap {
                 .whenComplete((done, failure) -> isRunning = false);
     }
 
-    private CompletableFuture<Boolean> initialize(
-            Lineage lineage, List<HostRecord> expected, List<Command> inheritance) {
+    private CompletableFuture<Void> initialize(Lineage lineage, List<HostRecord> expected, List<Command> inheritance) {
         ReplicaView replica = Objects.requireNonNull(host.view(GroupNames.METADATA));
         LocalMember member = Objects.requireNonNull(replica.member());
         MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), enrolment::whyIsolated);
@@ -86,7 +86,7 @@ final class FleetBootstrap {
     private CompletableFuture<?> setAsideOldReplica() {
         ReplicaView replica = host.view(GroupNames.METADATA);
         if (replica == null) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         if (enrolment.hasFleet() && replica.cluster().equals(enrolment.fleet())) {
             // It may hold the last record of the fleet's names, which must outlast an interrupted rebuild.

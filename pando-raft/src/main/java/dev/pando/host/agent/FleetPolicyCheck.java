@@ -28,16 +28,16 @@ record FleetPolicyCheck(FleetHost host, FleetHost.Resources resources, Hosts hos
     }
 
     /** Checks the hosts that the options name, and waits only briefly for each. */
-    CompletableFuture<Boolean> checkAtStart() {
+    CompletableFuture<Void> checkAtStart() {
         if (!isNeeded() || enrolment.hasFleet()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return Census.take(hosts.within(async, TIMEOUT_NANOS), enrolment.seeds(), other -> !other.hasFleet())
                 .thenCompose(this::checkSeeds);
     }
 
     /** Fails if this host may neither enter the fleet of the hosts that it has found, nor form one with them. */
-    CompletableFuture<Boolean> checkSeeds(Census census) {
+    CompletableFuture<Void> checkSeeds(Census census) {
         List<HostInfo> others = othersIn(census);
         List<HostInfo> inFleets = others.stream().filter(HostInfo::hasFleet).toList();
         if (inFleets.isEmpty()) {
@@ -47,16 +47,16 @@ record FleetPolicyCheck(FleetHost host, FleetHost.Resources resources, Hosts hos
     }
 
     /** Fails if following another host would take this one into a fleet that it may not enter. */
-    CompletableFuture<Boolean> checkMeeting(HostInfo other) {
+    CompletableFuture<Void> checkMeeting(HostInfo other) {
         boolean wouldEnter = other.hasFleet() && (!enrolment.hasFleet() || other.succeeds(enrolment.fleet()));
-        return wouldEnter ? checkFleetOf(other) : completedFuture(true);
+        return wouldEnter ? checkFleetOf(other) : completedFuture(null);
     }
 
-    private CompletableFuture<Boolean> checkFleetOf(HostInfo other) {
+    private CompletableFuture<Void> checkFleetOf(HostInfo other) {
         // A client of 0.3 passes on a host's description without the details.
         boolean mayEnforce = enforces(other) || other.details().equals(HostDetails.NONE);
         if (!isNeeded() || !mayEnforce) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return Census.take(hosts.within(async, TIMEOUT_NANOS), List.of(other.address()), other::sharesFleetWith)
                 .thenCompose(census -> {
@@ -82,10 +82,10 @@ record FleetPolicyCheck(FleetHost host, FleetHost.Resources resources, Hosts hos
         return enrolment.hasFleet() && others.stream().map(HostInfo::address).allMatch(enrolment.contacts()::contains);
     }
 
-    private CompletableFuture<Boolean> decide(List<HostInfo> others) {
+    private CompletableFuture<Void> decide(List<HostInfo> others) {
         boolean doAllEnforce = !others.isEmpty() && others.stream().allMatch(FleetPolicyCheck::enforces);
         if (!isNeeded() || !doAllEnforce || sharesFleetWithAll(others)) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         String message = "Host " + resources.address() + " has no access policy, but "
                 + others.get(0).address() + " and all other hosts of its fleet that respond enforce one. "

@@ -75,7 +75,7 @@ final class FleetServer {
     private final List<LongPoll> polls = new ArrayList<>();
 
     /** A request that waits until an operation differs from the one that it has seen. */
-    private record LongPoll(OperationRecord seen, CompletableFuture<Boolean> changed) {}
+    private record LongPoll(OperationRecord seen, CompletableFuture<Void> changed) {}
 
     /** The host's recurring work, which a request may start early or wait for. */
     interface Jobs {
@@ -167,7 +167,7 @@ final class FleetServer {
 
     private CompletableFuture<Boolean> onIntroduced(HostInfo other) {
         if (enrolment.hasFleet()) {
-            return other.hasFleet() ? copies.onIntroduced(other) : completedFuture(false);
+            return other.hasFleet() ? copies.onIntroduced(other).thenApply(done -> true) : completedFuture(false);
         }
         return completedFuture(standaloneRecoveries.onIntroduced(other));
     }
@@ -239,7 +239,7 @@ final class FleetServer {
     private CompletableFuture<Boolean> enrol(HostInfo inviter) {
         ClusterId before = enrolment.fleet();
         boolean isListed = inviter.neighbours().contains(resources.address());
-        CompletableFuture<Boolean> mayEnter = completedFuture(true);
+        CompletableFuture<Void> mayEnter = completedFuture(null);
         if (!isListed) {
             mayEnter = awaitClaims();
         }
@@ -251,9 +251,9 @@ final class FleetServer {
     }
 
     /** Lets a host that may have lost its disk return to the fleet that had its address. */
-    private CompletableFuture<Boolean> awaitClaims() {
+    private CompletableFuture<Void> awaitClaims() {
         if (!enrolment.isStandalone() || !host.views().isEmpty()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return groupChanges.followClaimants();
     }
@@ -320,9 +320,8 @@ final class FleetServer {
     /** Returns a name's owners only if they are certain, because an empty list means that the group does not exist. */
     private Optional<List<ClusterId>> confirmedOwners(String name, @Nullable ReplicaView replica, boolean isCurrent) {
         Metadata state = local.state();
-        boolean isReliable = isCurrent
-                && state.whyIncomplete().isEmpty()
-                && guard.fence().isEmpty();
+        boolean isReliable =
+                isCurrent && state.whyIncomplete().isEmpty() && guard.fence().isEmpty();
         if (!isReliable || isAwaitingDecision(replica)) {
             return Optional.empty();
         }
@@ -376,11 +375,11 @@ final class FleetServer {
                 });
     }
 
-    private CompletableFuture<Boolean> awaitChange(Request.Follow request, OperationRecord operation) {
+    private CompletableFuture<Void> awaitChange(Request.Follow request, OperationRecord operation) {
         if (!request.seen().equals(Optional.of(operation.summary()))) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
-        CompletableFuture<Boolean> changed = async.after(FOLLOW_NANOS);
+        CompletableFuture<Void> changed = async.after(FOLLOW_NANOS);
         polls.add(new LongPoll(operation, changed));
         return changed;
     }
@@ -395,7 +394,7 @@ final class FleetServer {
         Map<Long, OperationRecord> operations = local.state().operations();
         for (LongPoll poll : polls) {
             if (!poll.seen.equals(operations.get(poll.seen.token()))) {
-                poll.changed.complete(true);
+                poll.changed.complete(null);
             }
         }
         polls.removeIf(poll -> poll.changed.isDone());

@@ -89,14 +89,13 @@ final class GroupChanges {
     }
 
     /** Waits to be dialled, and enters the fleet that lists this host's address, if there is one. */
-    CompletableFuture<Boolean> followClaimants() {
+    CompletableFuture<Void> followClaimants() {
         return emptyHosts
                 .awaitClaims()
                 .thenCompose(claimants -> Async.inOrder(claimants, enrolment::meet))
-                .thenApply(done -> {
+                .thenRun(() -> {
                     mayBeWiped = false;
                     wake.run();
-                    return true;
                 });
     }
 
@@ -104,27 +103,27 @@ final class GroupChanges {
     CompletableFuture<Void> delete(
             String group, Function<Function<ClusterId, CompletableFuture<?>>, CompletableFuture<Void>> deletion) {
         if (!enrolment.hasFleet()) {
-            return deletion.apply(cluster -> completedFuture(true));
+            return deletion.apply(cluster -> completedFuture(null));
         }
         return whenEnrolled(attached -> deletion.apply(cluster -> forget(attached, group, cluster)));
     }
 
-    private CompletableFuture<Boolean> forget(Attachment attached, String group, ClusterId cluster) {
+    private CompletableFuture<?> forget(Attachment attached, String group, ClusterId cluster) {
         return requests.run(() -> attached.group().submit(new Command.Forget(group, cluster)));
     }
 
     /** See {@link FleetAgent#discard}. */
-    CompletableFuture<Boolean> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
+    CompletableFuture<Void> discard(String group, Supplier<CompletableFuture<Void>> discarding) {
         ReplicaView replica = calls.host().view(group);
         ClusterId cluster = replica == null ? ClusterId.UNKNOWN : replica.cluster();
         return discarding.get().thenCompose(done -> onDiscarded(group, cluster));
     }
 
-    private CompletableFuture<Boolean> onDiscarded(String group, ClusterId cluster) {
+    private CompletableFuture<Void> onDiscarded(String group, ClusterId cluster) {
         if (!enrolment.hasFleet()) {
-            return completedFuture(false);
+            return completedFuture(null);
         }
-        return Async.succeeds(requests.run(() -> direct.forgetIfGone(local.metadata(), calls, group, cluster)));
+        return Async.settled(requests.run(() -> direct.forgetIfGone(local.metadata(), calls, group, cluster)));
     }
 
     /** Runs an action once the host is enrolled, or fails after {@link FleetAgent#ENROL_ELECTIONS}. */

@@ -36,15 +36,15 @@ record HostGuard(FleetHost host, FleetHost.Resources resources, Async async) {
     }
 
     /** Stops all replicas, because another host runs with this host's id. */
-    CompletableFuture<Boolean> fenceAsCopyOf(String other) {
+    CompletableFuture<Void> fenceAsCopyOf(String other) {
         if (stopsMetadata()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         endAlarm();
         return set(new HostFence(HostFence.Kind.COPY, other, List.of()));
     }
 
-    CompletableFuture<Boolean> set(HostFence fence) {
+    CompletableFuture<Void> set(HostFence fence) {
         resources.log().warn("{}", fence.explain(resources.address()));
         try {
             resources.directory().fences().fenceHost(fence);
@@ -54,7 +54,7 @@ record HostGuard(FleetHost host, FleetHost.Resources resources, Async async) {
         return applyFence();
     }
 
-    CompletableFuture<Boolean> lift() {
+    CompletableFuture<Void> lift() {
         eraseFence();
         return applyFence();
     }
@@ -69,8 +69,8 @@ record HostGuard(FleetHost host, FleetHost.Resources resources, Async async) {
         }
     }
 
-    CompletableFuture<Boolean> applyFence() {
-        return Async.succeeds(async.onLoop(host.applyHostFence()));
+    CompletableFuture<Void> applyFence() {
+        return Async.settled(async.onLoop(host.applyHostFence()));
     }
 
     /** Called after the host has entered another fleet, which ends the doubts about its former one. */
@@ -82,20 +82,20 @@ record HostGuard(FleetHost host, FleetHost.Resources resources, Async async) {
     }
 
     /** Follows the mark with which a host of version 0.4 has recorded that the whole fleet is a copy. */
-    CompletableFuture<Boolean> followCopyMark(MetadataGroup group) {
+    CompletableFuture<Void> followCopyMark(MetadataGroup group) {
         boolean isCopy = group.state().origin().isCopy();
         if (isCopy && fence().isEmpty()) {
             return set(new HostFence(HostFence.Kind.REBUILT_COPY, "", List.of()));
         }
         if (isCopy || !isFencedAs(HostFence.Kind.REBUILT_COPY)) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         // The local metadata may be outdated, so lifting the fence takes a linearizable read.
         return group.read().thenCompose(state -> {
             if (!state.origin().isCopy() && isFencedAs(HostFence.Kind.REBUILT_COPY)) {
                 return lift();
             }
-            return completedFuture(true);
+            return completedFuture(null);
         });
     }
 

@@ -119,7 +119,7 @@ final class Reconciler {
         return names.stream().map(host::view).filter(Objects::nonNull).toList();
     }
 
-    private CompletableFuture<Boolean> enrol(List<ReplicaView> replicas, Metadata former) {
+    private CompletableFuture<Void> enrol(List<ReplicaView> replicas, Metadata former) {
         return group.read()
                 .thenCompose(state -> requireOriginal())
                 .thenCompose(done -> claims.submit(replicas, /* isEnrolling= */ true))
@@ -139,7 +139,7 @@ final class Reconciler {
                 .filter(replica -> objectionTo(replica).isPresent())
                 .toList();
         if (contested.isEmpty()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return group.read().thenRun(() -> {
             for (ReplicaView replica : contested) {
@@ -174,7 +174,7 @@ final class Reconciler {
         return group.state().find(replica.group(), replica.cluster()).orElse(null);
     }
 
-    private CompletableFuture<Boolean> report(List<ReplicaView> replicas) {
+    private CompletableFuture<Void> report(List<ReplicaView> replicas) {
         List<Command.Sighting> news =
                 replicas.stream().map(this::news).flatMap(Optional::stream).toList();
         return Async.inOrder(
@@ -218,7 +218,7 @@ final class Reconciler {
      * Fails if this host may be a copy of another. A host that has moved takes its member of the metadata group along.
      * If that group still has a member at another address with this host's id, the original may run there.
      */
-    private CompletableFuture<Boolean> requireOriginal() {
+    private CompletableFuture<Void> requireOriginal() {
         MemberId id = resources.directory().id();
         List<String> members = GroupRecord.membersOf(group.member().roster()).stream()
                 .map(member -> member.server().address())
@@ -230,14 +230,14 @@ final class Reconciler {
                 return requireAddressReused(other.address(), id);
             }
         }
-        return completedFuture(true);
+        return completedFuture(null);
     }
 
     /** Fails unless a host with another id responds at this host's former address. */
-    private CompletableFuture<Boolean> requireAddressReused(String address, MemberId id) {
+    private CompletableFuture<Void> requireAddressReused(String address, MemberId id) {
         return hosts.call(address, new Request.Describe()).handle((there, failure) -> {
             if (failure == null && !id.equals(there.id())) {
-                return true;
+                return null;
             }
             throw new NotDoneException("The data directory belongs to host " + address
                     + ". If it is a copy, restart this host with an empty one. Otherwise"
@@ -245,23 +245,20 @@ final class Reconciler {
         });
     }
 
-    private CompletableFuture<Boolean> register() {
+    private CompletableFuture<Void> register() {
         MemberId id = resources.directory().id();
-        CompletableFuture<Boolean> recorded = completedFuture(true);
+        CompletableFuture<?> recorded = completedFuture(null);
         if (!isRecorded()) {
             recorded = group.submit(new Command.Register(
                     resources.address(), id, resources.hostOptions().zone()));
         }
-        return recorded.thenCompose(done -> group.refresh()).thenApply(state -> {
-            hasReportedAll = true;
-            return true;
-        });
+        return recorded.thenCompose(done -> group.refresh()).thenRun(() -> hasReportedAll = true);
     }
 
     /** Removes those of the replicas that are obsolete according to a read that begins now. */
-    CompletableFuture<Boolean> removeObsolete(List<ReplicaView> replicas) {
+    CompletableFuture<Void> removeObsolete(List<ReplicaView> replicas) {
         if (replicas.isEmpty()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return group.read().thenCompose(state -> {
             List<ReplicaView> obsolete = obsoleteAmong(replicas, state);
@@ -272,7 +269,7 @@ final class Reconciler {
     private CompletableFuture<?> removeAll(List<ReplicaView> replicas, Metadata state) {
         return Async.forAll(replicas, replica -> {
             CompletableFuture<?> removed = remove(replica, state);
-            return Async.succeeds(async.onLoop(removed));
+            return Async.settled(async.onLoop(removed));
         });
     }
 

@@ -102,11 +102,11 @@ final class Screening {
                 });
     }
 
-    private CompletableFuture<Boolean> meetNewestFirst(Census census) {
+    private CompletableFuture<Void> meetNewestFirst(Census census) {
         List<HostInfo> newestFirst = census.found().stream()
                 .sorted(Comparator.comparingLong(other -> -other.details().metadataIndex()))
                 .toList();
-        return Async.inOrder(newestFirst, other -> Async.succeeds(meet(other)));
+        return Async.inOrder(newestFirst, other -> Async.settled(meet(other)));
     }
 
     private boolean isLoading(HostInfo other) {
@@ -132,17 +132,18 @@ final class Screening {
         });
     }
 
+    /** Learns another host's metadata. Returns false if that host has changed its fleet meanwhile. */
     private CompletableFuture<Boolean> fetchMetadata(HostInfo other) {
         boolean needsAllNames =
                 !other.fleet().equals(ownFleet()) || !host.views().isEmpty();
         return hosts.call(other.address(), new Request.Export(needsAllNames)).thenCompose(state -> {
             if (!state.lineage().id().equals(other.fleet())) {
-                return completedFuture(false); // the host has changed its fleet since it described itself
+                return completedFuture(false);
             }
             if (other.succeeds(ownFleet())) {
                 hostOfSuccessor = other;
             }
-            return learn(state);
+            return learn(state).thenApply(done -> true);
         });
     }
 
@@ -210,10 +211,10 @@ final class Screening {
     }
 
     /** Acts on another host's metadata, unless newer metadata of that fleet is known. */
-    CompletableFuture<Boolean> learn(Metadata state) {
+    CompletableFuture<Void> learn(Metadata state) {
         if (state.index()
                 < learned.getOrDefault(state.lineage().id(), Metadata.EMPTY).index()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         Map<ClusterId, Metadata> all = new LinkedHashMap<>(learned);
         all.put(state.lineage().id(), state);
@@ -257,16 +258,16 @@ final class Screening {
                 : own.lineage().predecessors().contains(fleet);
     }
 
-    private CompletableFuture<Boolean> fence(List<ReplicaView> replicas) {
-        return Async.succeeds(Async.forAll(replicas, this::fenceOnObjection));
+    private CompletableFuture<Void> fence(List<ReplicaView> replicas) {
+        return Async.settled(Async.forAll(replicas, this::fenceOnObjection));
     }
 
-    private CompletableFuture<Boolean> fenceOnObjection(ReplicaView replica) {
+    private CompletableFuture<Void> fenceOnObjection(ReplicaView replica) {
         Standing objection = objectionTo(replica.group(), replica.cluster()).orElse(null);
         if (objection == null || !host.standingOf(replica.group()).yieldsTo(objection)) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
-        return Async.succeeds(async.onLoop(host.setStanding(replica.group(), objection)));
+        return Async.settled(async.onLoop(host.setStanding(replica.group(), objection)));
     }
 
     /** Returns why a cluster must not serve, according to any metadata that this host has. Called by any thread. */

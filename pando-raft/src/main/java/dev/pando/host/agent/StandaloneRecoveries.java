@@ -142,10 +142,11 @@ final class StandaloneRecoveries {
                 undeclared.stream().filter(each -> !stopsPredecessor(each)).toList();
         return send(address, givenUp, Optional.empty())
                 .thenCompose(done -> send(address, inPlace, Optional.of(resources.address())))
-                .thenCompose(isAccepted -> isAccepted ? completedFuture(true) : askForConflict(address, inPlace))
+                .thenCompose(isAccepted -> isAccepted ? completedFuture(null) : askForConflict(address, inPlace))
                 .thenCompose(done -> lookForOriginal(address, moved));
     }
 
+    /** Announces recoveries to a host. Returns false if that host does not accept them. */
     private CompletableFuture<Boolean> send(String address, List<Recovered> recovered, Optional<String> original) {
         if (recovered.isEmpty()) {
             return completedFuture(true);
@@ -154,25 +155,25 @@ final class StandaloneRecoveries {
     }
 
     /** Shares the alarm of a host that has found the original under this host's own address. */
-    private CompletableFuture<Boolean> askForConflict(String address, List<Recovered> recovered) {
-        return calls.probe(address).thenApply(other -> {
+    private CompletableFuture<Void> askForConflict(String address, List<Recovered> recovered) {
+        return calls.probe(address).thenAccept(other -> {
             if (!other.hasFleet() && other.conflict().isPresent()) {
                 raiseOnNewSide(address, recovered);
             }
-            return true;
         });
     }
 
-    private CompletableFuture<Boolean> lookForOriginal(String address, List<Recovered> recovered) {
+    private CompletableFuture<Void> lookForOriginal(String address, List<Recovered> recovered) {
         if (recovered.isEmpty()) {
-            return completedFuture(true);
+            return completedFuture(null);
         }
         return runsPredecessor(address, successorsOf(recovered)).thenCompose(isRunning -> {
             if (!isRunning) {
-                return completedFuture(true);
+                return completedFuture(null);
             }
             raiseOnNewSide(address, recovered);
-            return calls.callAsClient(address, new Request.Introduce(self.get()));
+            return calls.callAsClient(address, new Request.Introduce(self.get()))
+                    .thenRun(() -> {});
         });
     }
 
@@ -245,7 +246,7 @@ final class StandaloneRecoveries {
         });
     }
 
-    /** Fences this host's replicas of the predecessors. In a fleet, only the metadata group decides. */
+    /** Fences this host's replicas of the predecessors. Returns false in a fleet, where the metadata group decides. */
     CompletableFuture<Boolean> supersede(List<Request.Successor> successors) {
         if (hasFleet()) {
             return completedFuture(false);
@@ -269,10 +270,10 @@ final class StandaloneRecoveries {
      * Stops this host's replica of the old cluster, and keeps its files. Its {@link Standing} records it as an orphan:
      * a cluster that does not own its name.
      */
-    private CompletableFuture<Boolean> fencePredecessor(Request.Successor successor) {
+    private CompletableFuture<Void> fencePredecessor(Request.Successor successor) {
         ReplicaView replica = host.view(successor.group());
         if (replica == null) {
-            return completedFuture(false);
+            return completedFuture(null);
         }
         Standing orphan = new Standing(
                 Standing.Kind.ORPHAN,
@@ -280,7 +281,7 @@ final class StandaloneRecoveries {
                 successor.cluster(),
                 /* fleet= */ ClusterId.UNKNOWN,
                 /* index= */ 0);
-        return Async.succeeds(async.onLoop(host.setStanding(successor.group(), orphan)));
+        return Async.settled(async.onLoop(host.setStanding(successor.group(), orphan)));
     }
 
     private boolean hasFleet() {

@@ -34,7 +34,7 @@ final class StandaloneScreening {
     private final Screening screening;
 
     /** The inquiry to each peer, finished or not, by address. */
-    private final Map<String, CompletableFuture<Boolean>> inquiries = new HashMap<>();
+    private final Map<String, CompletableFuture<Void>> inquiries = new HashMap<>();
 
     /** The recovered clusters that peers have reported, by group. */
     private final Map<String, List<Request.Successor>> successors = new HashMap<>();
@@ -56,7 +56,7 @@ final class StandaloneScreening {
      *
      * <p>A <em>fenced</em> replica keeps its files, but does not run.
      */
-    CompletableFuture<Boolean> screen(String group, List<String> peers) {
+    CompletableFuture<?> screen(String group, List<String> peers) {
         return hostsToAsk(peers)
                 .thenCompose(addresses -> Async.forAll(addresses, this::askOnce))
                 .thenCompose(done -> recoveries.supersede(successors.getOrDefault(group, List.of())));
@@ -70,12 +70,12 @@ final class StandaloneScreening {
         return completedFuture(peers);
     }
 
-    private CompletableFuture<Boolean> askOnce(String address) {
+    private CompletableFuture<Void> askOnce(String address) {
         return inquiries.computeIfAbsent(address, this::ask);
     }
 
-    private CompletableFuture<Boolean> ask(String address) {
-        return Async.succeeds(Async.start(() -> hosts.call(address, new Request.Screen()))
+    private CompletableFuture<Void> ask(String address) {
+        return Async.settled(Async.start(() -> hosts.call(address, new Request.Screen()))
                 .thenAccept(this::record)
                 .thenCompose(done -> hosts.call(address, new Request.Describe()))
                 .thenCompose(this::learnMetadata));
@@ -91,10 +91,10 @@ final class StandaloneScreening {
     }
 
     /** Fetches the metadata of a fleet that lists this host. It may have formed after the disk snapshot was taken. */
-    private CompletableFuture<Boolean> learnMetadata(HostInfo other) {
+    private CompletableFuture<Void> learnMetadata(HostInfo other) {
         boolean listsThisHost = other.hasFleet() && other.neighbours().contains(resources.address());
         if (!listsThisHost || other.details().fence().isPresent()) {
-            return completedFuture(false);
+            return completedFuture(null);
         }
         return hosts.call(other.address(), new Request.Export(/* hasAllNames= */ true))
                 .thenCompose(screening::learn);

@@ -31,7 +31,7 @@ public final class StartChecks {
     private final Screening screening;
     private final SingleFlight lookForOriginal;
 
-    private volatile CompletableFuture<?> hostScreened = completedFuture(true);
+    private volatile CompletableFuture<?> hostScreened = completedFuture(null);
 
     /** True while a host that has started without a fleet resumes its replicas. */
     private volatile boolean asksPeers;
@@ -57,7 +57,7 @@ public final class StartChecks {
     public CompletableFuture<?> screenHost() {
         enrolment.recordNewAddress();
         if (enrolment.hasFleet()) {
-            hostScreened = Async.succeeds(requests.run(this::askOtherHosts));
+            hostScreened = Async.settled(requests.run(this::askOtherHosts));
         } else {
             asksPeers = true;
         }
@@ -90,12 +90,12 @@ public final class StartChecks {
     /** Completes normally once the evidence about a resuming replica has been collected. */
     public CompletableFuture<?> screenReplica(String group, List<String> peers) {
         if (group.equals(GroupNames.METADATA)) {
-            return completedFuture(true); // hosts that start together need each other's metadata
+            return completedFuture(null); // hosts that start together need each other's metadata
         }
         if (!asksPeers) {
             return hostScreened;
         }
-        return Async.succeeds(requests.run(() -> standaloneScreening.screen(group, peers)));
+        return Async.settled(requests.run(() -> standaloneScreening.screen(group, peers)));
     }
 
     void onResumed() {

@@ -40,7 +40,8 @@
  *   <li>A host's <em>trash</em> keeps removed replicas for some days. <em>Purging</em> deletes them at once.
  * </ul>
  *
- * <p>A {@code CompletableFuture<Boolean>} whose value is not documented only signals completion.
+ * <p>A future of {@code Void} or {@code ?} only signals completion, except that {@code FleetServer.serve} returns a
+ * response. A response cannot be null, so a request without a result gets {@code true}.
  */
 @NullMarked
 package dev.pando.host.agent;

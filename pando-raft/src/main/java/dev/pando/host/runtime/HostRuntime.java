@@ -147,10 +147,7 @@ public final class HostRuntime {
 
     public CompletableFuture<Void> discard(String group) {
         GroupNames.check(group);
-        return Async.start(() -> resources
-                .fleet
-                .discard(group, () -> replicas.submit(group, Replica::discard))
-                .thenAccept(isFreed -> {}));
+        return Async.start(() -> resources.fleet.discard(group, () -> replicas.submit(group, Replica::discard)));
     }
 
     public Optional<LocalMember> member(String group) {

@@ -50,7 +50,7 @@ final class ReplicaLaunch {
         void waitsForOthers();
 
         /** Returns a future that completes when callers may use a member that is ready. */
-        CompletableFuture<Boolean> admit(LocalMember ready);
+        CompletableFuture<Void> admit(LocalMember ready);
 
         void ready(MemberBootstrap.Started started);
 
@@ -171,7 +171,7 @@ final class ReplicaLaunch {
     }
 
     private void awaitAdmission(MemberBootstrap.Started started) {
-        CompletableFuture<Boolean> admitted = listener.admit(started.member());
+        CompletableFuture<Void> admitted = listener.admit(started.member());
         if (admitted.isDone()) {
             member = null;
             listener.ready(started);

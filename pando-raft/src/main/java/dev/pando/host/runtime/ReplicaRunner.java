@@ -180,9 +180,9 @@ final class ReplicaRunner {
                     }
 
                     @Override
-                    public CompletableFuture<Boolean> admit(LocalMember ready) {
+                    public CompletableFuture<Void> admit(LocalMember ready) {
                         if (isMetadata() || !files.is(State.CREATING)) {
-                            return completedFuture(true);
+                            return completedFuture(null);
                         }
                         cluster = ready.cluster();
                         view = new ReplicaView(

@@ -42,10 +42,10 @@ public record Async(EventLoop loop) {
         return result;
     }
 
-    /** Returns a future that completes after a delay. Its value is always true. */
-    public CompletableFuture<Boolean> after(long delayNanos) {
-        CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
-        loop.schedule(delayNanos, () -> elapsed.complete(true));
+    /** Returns a future that completes after a delay. */
+    public CompletableFuture<Void> after(long delayNanos) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        loop.schedule(delayNanos, () -> elapsed.complete(null));
         return elapsed;
     }
 
@@ -103,6 +103,11 @@ public record Async(EventLoop loop) {
         return future.handle((value, failure) -> failure == null);
     }
 
+    /** Completes normally when a future has succeeded or failed. */
+    public static CompletableFuture<Void> settled(CompletableFuture<?> future) {
+        return succeeds(future).thenRun(() -> {});
+    }
+
     /** Starts an action for each item at once, and completes when all have ended. */
     public static <I, T> CompletableFuture<List<T>> forAll(
             Collection<I> items, Function<I, CompletableFuture<T>> action) {
@@ -111,12 +116,11 @@ public record Async(EventLoop loop) {
                 .thenApply(done -> started.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Runs an action for one item after another, until one fails. The future then fails too; otherwise it is true. */
-    public static <I> CompletableFuture<Boolean> inOrder(
-            Collection<I> items, Function<I, CompletableFuture<?>> action) {
-        CompletableFuture<Boolean> last = completedFuture(true);
+    /** Runs an action for one item after another, until one fails. The future then fails too. */
+    public static <I> CompletableFuture<Void> inOrder(Collection<I> items, Function<I, CompletableFuture<?>> action) {
+        CompletableFuture<Void> last = completedFuture(null);
         for (I item : items) {
-            last = last.thenCompose(done -> action.apply(item)).thenApply(done -> true);
+            last = last.thenCompose(done -> action.apply(item)).thenRun(() -> {});
         }
         return last;
     }

@@ -45,7 +45,7 @@ final class TaskRunner {
     private final Map<String, List<Task>> claims = new LinkedHashMap<>();
 
     /** Completes when the commands that wait for it are to be submitted. */
-    private CompletableFuture<Boolean> batchDue = completedFuture(true);
+    private CompletableFuture<Void> batchDue = completedFuture(null);
 
     private int commandsInBatch;
 
@@ -119,7 +119,7 @@ final class TaskRunner {
         });
     }
 
-    private CompletableFuture<Boolean> runSteps(Task task, Owner owner) {
+    private CompletableFuture<?> runSteps(Task task, Owner owner) {
         if (task.creates()) {
             return create(task, owner);
         }
@@ -184,7 +184,7 @@ final class TaskRunner {
         commandsInBatch++;
         boolean hasFewGroups = claims.size() < MAX_IN_FLIGHT;
         if (commandsInBatch == BATCH_COMMANDS || hasFewGroups) {
-            batchDue.complete(true);
+            batchDue.complete(null);
         }
         return result;
     }
