@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ public final class MemberProcess {
     private static final int PORT_POLL_MS = 50;
     private static final int KILL_TIMEOUT_S = 5;
     private static final int USAGE_TIMEOUT_S = 30;
+
+    /** The line that a JVM prints on standard error if a variable such as JAVA_TOOL_OPTIONS is set. */
+    private static final Pattern OPTIONS_NOTICE = Pattern.compile("^(NOTE: )?Picked up \\w+_OPTIONS:");
 
     private final ProcessKind kind;
     private final int number;
@@ -288,7 +292,9 @@ public final class MemberProcess {
     /** The last line of standard error or, if there is none, a description of the process state. */
     public String lastErrorLine() {
         try {
-            List<String> reported = Files.exists(stderr()) ? Files.readAllLines(stderr()) : List.of();
+            List<String> lines = Files.exists(stderr()) ? Files.readAllLines(stderr()) : List.of();
+            List<String> reported =
+                    lines.stream().filter(OPTIONS_NOTICE.asPredicate().negate()).toList();
             if (!reported.isEmpty()) {
                 return reported.get(reported.size() - 1);
             }

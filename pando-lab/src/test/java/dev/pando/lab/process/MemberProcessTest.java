@@ -145,6 +145,18 @@ final class MemberProcessTest {
     }
 
     @Test
+    void noticesAboutJvmOptionsAreNotErrorOutput() throws Exception {
+        List<String> notices = List.of(
+                "NOTE: Picked up JDK_JAVA_OPTIONS: -Xss1m",
+                "Picked up JAVA_TOOL_OPTIONS: -Xss1m",
+                "Picked up _JAVA_OPTIONS: -Xss1m");
+        Files.write(folder.resolve("stderr.log"), notices);
+        member = new MemberProcess(7, folder, MemberPlacement.onLoopback(ScriptedMember.that("runs")));
+
+        assertThat(member.lastErrorLine()).isEqualTo("no error output");
+    }
+
+    @Test
     void startOfAnUnresponsiveProcessTimesOut() throws Exception {
         launch("hangs");
 
