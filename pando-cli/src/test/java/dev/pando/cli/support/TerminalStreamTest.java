@@ -3,6 +3,7 @@ package dev.pando.cli.support;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pando.testsupport.ChildJvm;
 import java.io.ByteArrayOutputStream;
@@ -66,6 +67,9 @@ final class TerminalStreamTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void systemsWithoutProcRecognizeEachStreamOnItsOwn(@TempDir Path folder) throws Exception {
+        Process lookup = new ProcessBuilder("sh", "-c", "command -v script").start();
+        assumeTrue(lookup.waitFor() == 0, "The program 'script', from util-linux, is not installed.");
+
         String probe = "\"$JAVA\" -XX:TieredStopAtLevel=1 '" + Probe.class.getName() + "'";
         ProcessBuilder builder = new ProcessBuilder(
                         "script", "-qc", probe + " </dev/null 2>/dev/null; " + probe + " | cat", "/dev/null")
