@@ -17,8 +17,13 @@ import java.io.IOException;
  * @apiNote Application API.
  * @since 0.1
  */
-public record LockHolder(String owner, long token, long expiresAtMs) implements ExpiringTable.Expiring {
+public record LockHolder(String owner, long token, long expiresAtMs) {
     static final ExpiringTable.ValueFormat<LockHolder> FORMAT = new ExpiringTable.ValueFormat<>() {
+        @Override
+        public long expiresAtMs(LockHolder holder) {
+            return holder.expiresAtMs;
+        }
+
         @Override
         public void write(LockHolder holder, DataOutput out) throws IOException {
             Wire.writeText(out, holder.owner);

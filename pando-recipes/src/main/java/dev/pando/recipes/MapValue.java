@@ -17,8 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @apiNote Application API.
  * @since 0.1
  */
-public final class MapValue implements ExpiringTable.Expiring {
+public final class MapValue {
     static final ExpiringTable.ValueFormat<MapValue> FORMAT = new ExpiringTable.ValueFormat<>() {
+        @Override
+        public long expiresAtMs(MapValue value) {
+            return value.expiresAtMs;
+        }
+
         @Override
         public void write(MapValue value, DataOutput out) throws IOException {
             Wire.writeBytes(out, value.bytes);
@@ -98,7 +103,6 @@ public final class MapValue implements ExpiringTable.Expiring {
     }
 
     /** Like {@link #expiryMs}, but returns {@link Long#MAX_VALUE} if the value never expires. */
-    @Override
     public long expiresAtMs() {
         return expiresAtMs;
     }

@@ -18,8 +18,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class ExpiringTableTest {
-    private record Value(long number, long expiresAtMs) implements ExpiringTable.Expiring {
+    private record Value(long number, long expiresAtMs) {
         static final ExpiringTable.ValueFormat<Value> FORMAT = new ExpiringTable.ValueFormat<>() {
+            @Override
+            public long expiresAtMs(Value value) {
+                return value.expiresAtMs;
+            }
+
             @Override
             public void write(Value value, DataOutput out) throws IOException {
                 out.writeLong(value.number);

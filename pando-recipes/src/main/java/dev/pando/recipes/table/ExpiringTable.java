@@ -24,21 +24,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> an immutable value type
  */
-public final class ExpiringTable<V extends ExpiringTable.Expiring> {
+public final class ExpiringTable<V> {
     /** A value that weighs more, without its name, stays an object, because packing it would save little memory. */
     private static final int MAX_PACKED_WEIGHT = 416;
 
     /** The snapshot format version. */
     private static final int FORMAT = 1;
 
-    /** A value that can expire. */
-    public interface Expiring {
-        /** Returns the expiry in replicated time, or {@code Deadlines.NEVER} if the value does not expire. */
-        long expiresAtMs();
-    }
-
-    /** The encoding of a value. */
+    /** The expiry and encoding of a value. */
     public interface ValueFormat<V> {
+        /** Returns the expiry in replicated time, or {@code Deadlines.NEVER} if the value does not expire. */
+        long expiresAtMs(V value);
+
         void write(V value, DataOutput out) throws IOException;
 
         V read(DataInput in) throws IOException;
@@ -85,7 +82,7 @@ public final class ExpiringTable<V extends ExpiringTable.Expiring> {
     /** Sets a name's value, and returns the previous one. */
     public @Nullable V put(String name, V value) {
         V before = store(encode(name, value), weigher.applyAsLong(name, value));
-        deadlines.add(value.expiresAtMs(), name);
+        deadlines.add(format.expiresAtMs(value), name);
         return before;
     }
 
@@ -108,7 +105,7 @@ public final class ExpiringTable<V extends ExpiringTable.Expiring> {
         V value = decode(row);
         size--;
         bytes -= weigher.applyAsLong(name, value);
-        deadlines.remove(value.expiresAtMs(), name);
+        deadlines.remove(format.expiresAtMs(value), name);
         return value;
     }
 
