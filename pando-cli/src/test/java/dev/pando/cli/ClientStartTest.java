@@ -22,6 +22,9 @@ final class ClientStartTest {
             ".*\\.(RaftCore|RaftOptions|MapMachine|CommandProvider)",
             "(org\\.eclipse|org\\.bouncycastle|io\\.micrometer)\\..*");
 
+    /** Records that are values of the peer report, which a client reads too. */
+    private static final String REPORTED_RUNS = ".*\\.Runs\\$(Accounted|Seen)";
+
     private static final String SAMPLE_COMMANDS = ".*\\.(Get|Put|Status)Command";
     private static final String JACKSON_AND_LOGBACK = ".*\\.(ObjectMapper|LoggerContext)";
 
@@ -49,7 +52,9 @@ final class ClientStartTest {
                     get.inputReader().lines().map(line -> line.split(" ", 2)[0]).toList();
 
             assertThat(get.waitFor()).isEqualTo(NOT_FOUND);
-            assertThat(loaded).filteredOn(name -> name.matches(SERVER_CLASSES)).isEmpty();
+            assertThat(loaded)
+                    .filteredOn(name -> name.matches(SERVER_CLASSES) && !name.matches(REPORTED_RUNS))
+                    .isEmpty();
             assertThat(loaded)
                     .filteredOn(name -> name.matches(SAMPLE_COMMANDS) || name.matches(JACKSON_AND_LOGBACK))
                     .containsExactly("dev.pando.cli.map.GetCommand");
