@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Compares command rates on one cluster's leader. Short turns in a rotating order spread the host's noise evenly. */
+/** Compares command rates on one cluster's leader. Turns in a rotating order spread the host's noise evenly. */
 final class Rates {
-    private static final int ROUNDS = Integer.getInteger("rounds", 15);
-    private static final long TURN_NANOS = 500_000_000;
+    private static final int ROUNDS = Integer.getInteger("rounds", 3);
+    private static final long TURN_NANOS = 5_000_000_000L;
 
     /** The first is the baseline. */
     private final List<Subject> subjects;
@@ -50,8 +50,8 @@ final class Rates {
     }
 
     private void compare() {
-        measure(16, ROUNDS / 3); // warm-up
-        measure(256, ROUNDS);
+        measure(16, 1); // warm-up
+        measure(256, 2);
         System.out.printf(Locale.ROOT, "Medians of %d rounds. A ratio compares two turns of the same round.%n", ROUNDS);
         System.out.println("in flight  state machine      commands/s  ratio  quartiles");
         for (int inFlight : List.of(256, 16, 1)) {

@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
  * {@link SqliteCheckpoint}. The argument is a scratch directory; the script {@code sqlite} passes it.
  */
 public final class SqliteBenchmark {
-    private static final int ROUNDS = Integer.getInteger("rounds", 5);
+    private static final int ROUNDS = Integer.getInteger("rounds", 3);
     private static final int CALLERS = 64;
-    private static final long TURN_SECONDS = 2;
+    private static final long TURN_SECONDS = 5;
     private static final long WARM_UP_SECONDS = Integer.getInteger("warmUp", 50);
     private static final String SCHEMA = "CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT)";
     private static final String INSERT = "INSERT INTO notes (text) VALUES (?)";

@@ -39,10 +39,10 @@ final class AgainstCommand implements Callable<Integer> {
     @Option(names = "--warmup", defaultValue = "120", description = WarmUp.DESCRIPTION)
     private double warmUp;
 
-    @Option(names = "--seconds", defaultValue = "0.5", description = "Duration of each measurement. Default: 0.5.")
+    @Option(names = "--seconds", defaultValue = "5", description = "Duration of each measurement. Default: 5.")
     private double seconds;
 
-    @Option(names = "--rounds", defaultValue = "25", description = "Measurements of each build. Default: 25.")
+    @Option(names = "--rounds", defaultValue = "9", description = "Measurements of each build. Default: 9.")
     private int rounds;
 
     /** @param limit the rate of bare replication, if this round measured it */
