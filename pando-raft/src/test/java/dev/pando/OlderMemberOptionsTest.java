@@ -84,10 +84,15 @@ final class OlderMemberOptionsTest {
 
     @Test
     void olderMemberReceivesALargeEntryThatWasAppendedWithoutIt() {
-        try (Member newer = options("newer", LARGE).start(ANY_PORT)) {
+        String address = ports.address();
+        try (Member newer = options("newer", LARGE).start(ANY_PORT);
+                Member third =
+                        options("third", LARGE).join(ANY_PORT, newer.self().address())) {
+            // The entry needs a connection from the older member. Unlike 0.4, this code opens none while it joins.
+            options("older", LOW).join(address, third.self().address()).close();
             long index = newer.log().append(new byte[LARGE]).index();
 
-            try (Member older = older().join(ANY_PORT, newer.self().address());
+            try (Member older = older().resume(address);
                     Listener listener = older.log().listen(index)) {
                 assertThat(listener.next().payload().length).isEqualTo(LARGE);
                 assertThat(newer.log().append(new byte[LOW]).index()).isGreaterThan(index);
