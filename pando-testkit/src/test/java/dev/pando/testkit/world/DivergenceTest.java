@@ -301,6 +301,8 @@ final class DivergenceTest {
         cluster.network().healAll();
         cluster.runFor(5_000);
 
+        // The leader's alarm raises every gauge, but a member reports an event only for what it has compared itself.
+        assertThat(events(1)).map(MemberEvent::about).containsExactly(Optional.of(id(2)));
         assertThat(gauges()).containsOnly(1L);
     }
 
