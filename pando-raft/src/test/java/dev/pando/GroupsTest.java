@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,6 +120,10 @@ final class GroupsTest {
                 .hasMessageContaining("still has a replica of 1 group(s), such as group 'twin': " + trouble);
 
         assertThat(groups.delete("twin", other)).isTrue();
+        // The conflict has stopped the kept replica. An append waits until it has restarted.
+        try (PandoClient client = PandoClient.connect(List.of(three.get(0).address()), RealClock.TIMEOUT)) {
+            client.group("twin").append(new byte[1]);
+        }
         assertThat(groups.list().groups())
                 .extracting(GroupListing.Group::cluster, GroupListing.Group::trouble)
                 .containsExactly(tuple(Optional.of(kept), ""));
