@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import dev.pando.MachineHaltedException;
 import dev.pando.MemberEvent;
 import dev.pando.internal.command.CommandOutcome;
+import dev.pando.runtime.context.ForwardingConnection;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;

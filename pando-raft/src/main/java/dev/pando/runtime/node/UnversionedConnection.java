@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.runtime.context.ForwardingConnection;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.List;

@@ -1,14 +1,13 @@
 package dev.pando.runtime.session;
 
+import dev.pando.runtime.context.ForwardingConnection;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
-import dev.pando.transport.Principal;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -23,8 +22,7 @@ import java.util.function.ObjLongConsumer;
  * <p>Sessions are not bound to certificates, which are renewed, shared or absent. Without TLS, the number is visible on
  * the network.
  */
-public final class ClientConnection implements Connection {
-    private final Connection connection;
+public final class ClientConnection extends ForwardingConnection {
     private final ObjLongConsumer<Connection> onEvicted;
     private final MessageDigest digest = sha256();
 
@@ -44,7 +42,7 @@ public final class ClientConnection implements Connection {
 
     /** @param onEvicted receives the log id of each session that is evicted from this connection's map */
     public ClientConnection(Connection connection, ObjLongConsumer<Connection> onEvicted) {
-        this.connection = connection;
+        super(connection);
         this.onEvicted = onEvicted;
     }
 
@@ -121,30 +119,5 @@ public final class ClientConnection implements Connection {
     @Override
     public boolean gather(long group, Packet packet) {
         return connection.gather(group, toClient(packet));
-    }
-
-    @Override
-    public void flush() {
-        connection.flush();
-    }
-
-    @Override
-    public long queuedBytes() {
-        return connection.queuedBytes();
-    }
-
-    @Override
-    public String remoteAddress() {
-        return connection.remoteAddress();
-    }
-
-    @Override
-    public Optional<Principal> principal() {
-        return connection.principal();
-    }
-
-    @Override
-    public void close() {
-        connection.close();
     }
 }

@@ -1,14 +1,14 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.context;
 
 import dev.pando.transport.Connection;
 import dev.pando.transport.Principal;
 import java.util.Optional;
 
-/** The base of the connections that rewrite outgoing packets for an older peer. */
-abstract class ForwardingConnection implements Connection {
-    final Connection connection;
+/** The base of the wrappers that rewrite a connection's outgoing packets. It forwards every other call. */
+public abstract class ForwardingConnection implements Connection {
+    protected final Connection connection;
 
-    ForwardingConnection(Connection connection) {
+    protected ForwardingConnection(Connection connection) {
         this.connection = connection;
     }
 
