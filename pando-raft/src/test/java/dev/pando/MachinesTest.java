@@ -168,9 +168,11 @@ final class MachinesTest {
             member.close();
 
             assertThat(read.handle((count, e) -> e.getCause()).join()).isInstanceOf(ClosedException.class);
+            // The stopping member may interrupt the blocked call before it proceeds, and then discards its result.
+            int lastWithResult = counts.get(99).join() == 0 ? 99 : 100;
             assertThat(counts.stream().map(CompletableFuture::join))
                     .isEqualTo(IntStream.rangeClosed(1, 200)
-                            .mapToObj(i -> i <= 100 ? i : 0L)
+                            .mapToObj(i -> i <= lastWithResult ? i : 0L)
                             .toList());
         }
     }
