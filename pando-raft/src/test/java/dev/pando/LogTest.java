@@ -328,6 +328,25 @@ final class LogTest {
     }
 
     @Test
+    void timeoutOfAnAppendNamesTheMissingVoter() {
+        RaftOptions options = TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve("seed"));
+        String missing = ports.address();
+        String address = ports.address();
+        try (Member seed = options.start(address)) {
+            options.dataDir(dir.resolve("2"))
+                    .join(missing, List.of(seed.self().address()))
+                    .close();
+        }
+
+        try (Member alone = options.start(address)) {
+            assertThatExceptionOfType(NotDoneException.class)
+                    .isThrownBy(() -> alone.log().append(bytes("alone"), Duration.ZERO))
+                    .withMessageContaining("will not be appended. This member knows of no leader.")
+                    .withMessageContaining(missing);
+        }
+    }
+
+    @Test
     void barrierCoversAppendsMadeOnAnotherMember() {
         try (Member seed = seed();
                 Member second = TestOptions.realClock()

@@ -222,6 +222,19 @@ final class RunWithPeersTest {
     }
 
     @Test
+    void aWaitingMemberReportsThatItsOwnAddressIsNotListed() throws Exception {
+        String unlisted = ports.address();
+        try (CapturedLog log = new CapturedLog()) {
+            CompletableFuture<Member> waiting =
+                    inBackground(at(freeAddresses(2), 0, "disk").advertise(unlisted)::run);
+
+            log.awaitAll("Its address, " + unlisted + ", is not among the peers");
+
+            assertThat(waiting).isNotDone();
+        }
+    }
+
+    @Test
     void aListIsAcceptedAsPeopleTypeIt() {
         assertThat(Raft.options()
                         .peers(" Host-B, host-a:7000 ,", "[::1]", "fe80::2")

@@ -144,8 +144,8 @@ final class ClientEngine implements FailoverConnection.Owner {
             connecting = connected;
             EventLoop.Timer timeout = loop.schedule(
                     timeoutNanos,
-                    () -> failConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                            + " ms at " + addresses.configured() + "."));
+                    () -> failConnecting("No member accepted the connection within "
+                            + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms at " + addresses.configured() + "."));
             whenDone(connected, timeout::cancel);
             connection.ensureConnected();
         });

@@ -202,7 +202,8 @@ final class GroupEngineTest {
 
         assertThat(world.failure(client.connect(seconds(10))))
                 .isInstanceOf(NoLeaderException.class)
-                .hasMessage("No member responded within 10000 ms at the hosts of group 'g'. Host x:1 did not respond.");
+                .hasMessage(
+                        "No member accepted the connection within 10000 ms at the hosts of group 'g'. Host x:1 did not respond.");
     }
 
     @Test

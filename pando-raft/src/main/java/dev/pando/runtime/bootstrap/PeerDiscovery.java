@@ -404,10 +404,17 @@ public final class PeerDiscovery {
                             + " is to bootstrap unless a running cluster dials one of them.";
         }
         return (claimed == null ? "" : claimed + " ")
-                + "It waits until a peer has a leader, or all peers run without data. "
+                + describeWait()
                 + obstacles.entrySet().stream()
                         .map(obstacle -> obstacle.getKey() + ": " + obstacle.getValue())
                         .collect(Collectors.joining(" "));
+    }
+
+    private String describeWait() {
+        boolean isListed = others.size() < config.options().peers().size();
+        return isListed
+                ? "It waits until a peer has a leader, or all peers run without data. "
+                : "Its address, " + address + ", is not among the peers, so it waits until a peer has a leader. ";
     }
 
     private void report() {

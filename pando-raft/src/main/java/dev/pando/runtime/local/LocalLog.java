@@ -287,7 +287,7 @@ public final class LocalLog implements Log {
         return payloadBytes + OVERHEAD_BYTES;
     }
 
-    private static <T> T await(PendingAppend<T> append, long deadlineNanos) {
+    private <T> T await(PendingAppend<T> append, long deadlineNanos) {
         return Futures.await(
                 append,
                 Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())),
@@ -295,11 +295,14 @@ public final class LocalLog implements Log {
                 e -> abandon(append, "The thread was interrupted while the append was in flight", e));
     }
 
-    private static RaftException abandon(PendingAppend<?> append, String why, @Nullable InterruptedException cause) {
-        RaftException failure = append.withdraw()
-                ? new NotDoneException(why + "; it was not sent yet, and will not be appended.")
+    private RaftException abandon(PendingAppend<?> append, String why, @Nullable InterruptedException cause) {
+        boolean isWithdrawn = append.withdraw();
+        String obstacle = components.statusPublisher.briefStatus().obstacle();
+        String detail = obstacle.isEmpty() ? "" : " " + obstacle;
+        RaftException failure = isWithdrawn
+                ? new NotDoneException(why + "; it was not sent yet, and will not be appended." + detail)
                 : new OutcomeUnknownException(
-                        why + "; it was sent and may still be committed, so a retry may duplicate it.");
+                        why + "; it was sent and may still be committed, so a retry may duplicate it." + detail);
         if (cause != null) {
             failure.initCause(cause);
         }
