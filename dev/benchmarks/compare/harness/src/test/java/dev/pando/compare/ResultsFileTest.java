@@ -52,8 +52,8 @@ class ResultsFileTest {
 
         assertThat(rates.stream().map(Step::id))
                 .containsExactly(
-                        "run --in-flight 1,16,256,4096 --rounds 3 --warmup 45 --seconds 2 --peer pando #1",
-                        "run --in-flight 1,16,256,4096 --rounds 3 --warmup 135 --seconds 2 --peer ratis #1");
+                        "run --in-flight 1,16,256,4096 --rounds 3 --warmup 45 --seconds 5 --peer pando #1",
+                        "run --in-flight 1,16,256,4096 --rounds 3 --warmup 135 --seconds 5 --peer ratis #1");
         assertThat(steps.stream().filter(new ResultsFile(path)::isDone)).containsExactly(steps.get(0), rates.get(0));
     }
 
