@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** One instance of {@code examples/shop} in a JVM of its own, through all restarts. The test's thread controls it. */
@@ -126,7 +127,9 @@ final class ShopProcess {
     /** Waits until the instance is ready, and returns the index of the snapshot with which it started, or 0. */
     long awaitReady() throws IOException {
         BufferedReader output = process.inputReader();
-        Optional<String> ready = Await.result(url + " to become ready", Await.inBackground(() -> readyLine(output)));
+        Optional<String> ready = Await.inBackground(() -> readyLine(output))
+                .completeOnTimeout(Optional.empty(), RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .join();
         assertThat(ready).as("the start of %s, which logged %s", url, log()).isPresent();
         return Long.parseLong(ready.orElseThrow().substring(READY.length()));
     }
