@@ -67,8 +67,9 @@ public final class SkipTargets implements SkipCheck.Targets {
         }
         long appliedUpTo = progress.get().appliedByHalted().getOrDefault(machine, 0L);
         if (index <= appliedUpTo) {
-            return "this member has applied it, and failed only in a replay. Fix the cause, and restart this member."
-                    + " If the log already has a remedy for it, the halt ends when this member has caught up.";
+            return "this member has applied it or skipped it before, and failed only in a replay. If the log already"
+                    + " has a remedy for it, the halt ends when this member has caught up. Otherwise fix the cause,"
+                    + " and restart this member.";
         }
         long inDoubtUpTo = progress.get().inDoubtByHalted().getOrDefault(machine, 0L);
         if (!isForced && index <= inDoubtUpTo) {
