@@ -71,6 +71,14 @@ final class HostSeedsTest {
         assertThat(Simulation.run(options, seed).violation()).isNull();
     }
 
+    /** In this seed, the operator asks for a skip on a restarted replica that has yet to replay an earlier request. */
+    @Test
+    void rejectionOfASkipThatIsAlreadyCommittedIsNoViolation() {
+        SimulationOptions options = SimulationOptions.DEFAULT.members(3, 5).groups(3);
+
+        assertThat(Simulation.run(options, 202701020001L).violation()).isNull();
+    }
+
     @Test
     void rawLogOrTooManyGroupsIsRejected() {
         assertThatIllegalArgumentException()

@@ -11,6 +11,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.descent.RestoredIds;
+import dev.pando.internal.loop.Async;
 import dev.pando.runtime.bootstrap.BackupRestorer;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.local.LocalMember;
@@ -224,7 +225,8 @@ public final class Commands {
             if (machine.name().equals(IdSet.SPARE.name())) {
                 member.retireAsync(machine.name()).thenRun(() -> site.reached.reached(Situation.MACHINE_RETIRED));
             } else {
-                member.forceSkipAsync(machine.haltedIndex())
+                // A restarted member may reject the request, until its replay reaches an earlier skip.
+                Async.start(() -> member.forceSkipAsync(machine.haltedIndex()))
                         .thenRun(() -> site.reached.reached(Situation.COMMAND_SKIPPED));
             }
         }

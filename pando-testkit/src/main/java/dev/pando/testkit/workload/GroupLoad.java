@@ -204,7 +204,8 @@ public final class GroupLoad {
                                         + halted.get(0).trouble()));
             }
             skipStartNanos = world.nowNanos();
-            skip = MachineOperator.skipPoison(member, halted.get(0));
+            skip = MachineOperator.skipPoison(
+                    member, halted.get(0), calls.group().history());
         }
     }
 

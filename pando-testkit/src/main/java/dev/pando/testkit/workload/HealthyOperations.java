@@ -7,14 +7,12 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.FailureCause;
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.SimulatedMachine;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -110,12 +108,5 @@ final class HealthyOperations {
         return machine == KeyValueMachine.TYPE.id()
                 ? KeyValueMachine.isPoison(Payload.decode(entry.payload()))
                 : TallyMachine.Command.parse(entry.payload()).action() == TallyMachine.Action.POISON;
-    }
-
-    /** Returns whether a request to skip the entry at an index is committed. */
-    boolean isSkipped(long index) {
-        return history.committed().stream()
-                .filter(entry -> entry.kind() == EntryKind.DATA && entry.machine() == OperatorEntries.MACHINE)
-                .anyMatch(entry -> OperatorEntries.targetIndex(ByteBuffer.wrap(entry.payload())) == index);
     }
 }

@@ -2,13 +2,17 @@ package dev.pando.testkit.workload;
 
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.core.entry.EntryKind;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
+import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,7 @@ final class MachineOperator {
     private static final long POLL_NANOS = 300_000_000;
 
     private final World world;
+    private final ClusterHistory history;
     private final HealthyOperations healthy;
     private final HealthRules rules;
     private final LocalDefects defects;
@@ -37,12 +42,14 @@ final class MachineOperator {
 
     MachineOperator(
             World world,
+            ClusterHistory history,
             HealthyOperations healthy,
             HealthRules rules,
             LocalDefects defects,
             SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
+        this.history = history;
         this.healthy = healthy;
         this.rules = rules;
         this.defects = defects;
@@ -122,24 +129,32 @@ final class MachineOperator {
                 : skip(member, halted);
     }
 
-    /** A restarted member halts at a skipped command until its replay reaches the skip, and may reject another. */
     private CompletableFuture<?> skip(LocalMember member, MachineStatus halted) {
-        try {
-            return skipPoison(member, halted).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
-        } catch (IllegalArgumentException rejected) {
-            if (!healthy.isSkipped(halted.haltedIndex())) {
-                throw rejected;
-            }
-            return CompletableFuture.completedFuture(null);
-        }
+        return skipPoison(member, halted, history).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
     }
 
     /**
      * Skips a poison command. A member that crashed before it recorded the halt cannot tell whether it has applied the
      * command, and accepts only a forced skip. Forcing is safe, because poison fails everywhere. The operator forces
      * at once, because without a catalog a rejection would end the session of the member's other commands.
+     *
+     * <p>A restarted member halts at a skipped command until its replay reaches the skip, and may reject another
+     * request meanwhile. That rejection fails the future. Any other immediate rejection is thrown, and fails the run.
      */
-    static CompletableFuture<Void> skipPoison(LocalMember member, MachineStatus halted) {
-        return member.forceSkipAsync(halted.haltedIndex());
+    static CompletableFuture<Void> skipPoison(LocalMember member, MachineStatus halted, ClusterHistory history) {
+        try {
+            return member.forceSkipAsync(halted.haltedIndex());
+        } catch (IllegalArgumentException rejected) {
+            if (!isSkipCommitted(history, halted.haltedIndex())) {
+                throw rejected;
+            }
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    private static boolean isSkipCommitted(ClusterHistory history, long index) {
+        return history.committed().stream()
+                .filter(entry -> entry.kind() == EntryKind.DATA && entry.machine() == OperatorEntries.MACHINE)
+                .anyMatch(entry -> OperatorEntries.targetIndex(ByteBuffer.wrap(entry.payload())) == index);
     }
 }

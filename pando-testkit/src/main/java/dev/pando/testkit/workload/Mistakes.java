@@ -86,7 +86,7 @@ public final class Mistakes {
         this.expected = new ExpectedTallies(reached);
         this.healthy = new HealthyOperations(cluster, history, plan, defects, onViolation);
         this.rules = new HealthRules(world, cluster, history, defects, reached, onViolation);
-        this.operator = new MachineOperator(world, healthy, rules, defects, reached, onViolation);
+        this.operator = new MachineOperator(world, history, healthy, rules, defects, reached, onViolation);
         this.calls = new TallyCalls(expected, healthy, reached, onViolation);
         if (hasMachines) {
             history.add(expected);
