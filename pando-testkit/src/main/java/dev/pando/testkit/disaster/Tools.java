@@ -1,7 +1,6 @@
 package dev.pando.testkit.disaster;
 
 import dev.pando.MachinesStatus;
-import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +32,7 @@ record Tools(FleetSite site, FleetCommands commands, Disks disks, Backups backup
         for (MachinesStatus.MachineStatus machine : machines) {
             boolean isHalted = machine.haltedIndex() != 0;
             if (isHalted) {
-                // A restarted member may reject the request, until its replay reaches an earlier skip.
-                CompletableFuture<?> unused = Async.start(() -> member.forceSkipAsync(machine.haltedIndex()));
+                CompletableFuture<?> unused = member.forceSkipAsync(machine.haltedIndex());
             }
         }
     }

@@ -11,7 +11,6 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.descent.RestoredIds;
-import dev.pando.internal.loop.Async;
 import dev.pando.runtime.bootstrap.BackupRestorer;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.local.LocalMember;
@@ -225,8 +224,7 @@ public final class Commands {
             if (machine.name().equals(IdSet.SPARE.name())) {
                 member.retireAsync(machine.name()).thenRun(() -> site.reached.reached(Situation.MACHINE_RETIRED));
             } else {
-                // A restarted member may reject the request, until its replay reaches an earlier skip.
-                Async.start(() -> member.forceSkipAsync(machine.haltedIndex()))
+                member.forceSkipAsync(machine.haltedIndex())
                         .thenRun(() -> site.reached.reached(Situation.COMMAND_SKIPPED));
             }
         }
