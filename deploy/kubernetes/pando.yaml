@@ -96,7 +96,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: pando}
       containers:
         - name: member
-          image: pando:0.5.0
+          image: pando:0.6.0
           command: [pando, run, --access-file, /etc/pando/access/access.policy]
           env:
             - name: POD

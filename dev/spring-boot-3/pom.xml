@@ -12,7 +12,7 @@
 
   <groupId>dev.pando</groupId>
   <artifactId>pando-spring-boot-3-tests</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
 
   <name>Pando on Spring Boot 3</name>
   <description>Runs the Spring Boot example, whose own build uses Spring Boot 4, on Spring Boot 3. Not published.</description>
@@ -34,7 +34,7 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -52,13 +52,13 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

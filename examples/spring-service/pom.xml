@@ -25,7 +25,7 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
