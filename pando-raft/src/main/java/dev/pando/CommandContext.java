@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.core.membership.ProtocolLevel;
 import java.util.random.RandomGenerator;
 
 /**
@@ -46,6 +47,19 @@ public interface CommandContext {
      */
     default int version() {
         return 0;
+    }
+
+    /**
+     * Returns the cluster's {@linkplain Status#protocolLevel protocol level} at this entry, also when the entry is
+     * replayed. It never decreases along the log. Pando's own state machines use it to change a command's outcome at the
+     * same entry on all members; an application uses {@link #version} for that.
+     *
+     * <p>The default is the lowest level, so a context that wraps another must forward this method.
+     *
+     * @since 0.6
+     */
+    default int protocolLevel() {
+        return ProtocolLevel.LOWEST;
     }
 
     /**

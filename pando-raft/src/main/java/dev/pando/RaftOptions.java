@@ -570,8 +570,9 @@ public final class RaftOptions {
      * a capped member
      * reports no support above {@code level}. One capped member holds back the whole cluster for as long as it is a
      * member. Set the option when upgrading that member, before the last member is upgraded, and resume the member
-     * without it to lift the cap. A new cluster starts at level 2, or at 4 if it has a state machine other than a
-     * recipe, so cap its first member if an older version of Pando must join. {@link Status#protocolLevel} reports the current level.
+     * without it to lift the cap. A new cluster starts at level 2, at 4 if it has a state machine other than a recipe,
+     * or at 5 if it has a service, so cap its first member if an older version of Pando must join.
+     * {@link Status#protocolLevel} reports the current level.
      */
     public RaftOptions maxProtocolLevel(int level) {
         require(level >= ProtocolLevel.LOWEST, "The maximum protocol level must be at least 1, but was " + level + ".");

@@ -4,6 +4,7 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.format.Roles;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.Optional;
  * @param canCommit whether an append could be committed now, as far as the reporting member knows
  * @param rosterIndex the index of the entry that defines the list of members
  * @param protocolLevel the cluster's current protocol level; a Pando version that does not support it cannot take part.
- *     It rises to 2 once all members support that, and further when a command needs it. Only
+ *     It rises to 2 once all members support that, and further when a command or state machine needs it. Only
  *     {@link Member#status} may show a
  *     level that is not committed yet
  * @param members the voters, learners and read replicas, sorted by id
@@ -213,16 +214,11 @@ public record Status(
      * members support it; {@link MemberStatus#protocolLevel} shows which ones do not.
      */
     public int nextProtocolLevel() {
-        boolean hasOwnMachine = machines.stream()
-                .flatMap(all -> all.details().stream())
-                .anyMatch(machine -> !machine.kind().startsWith("pando/"));
-        if (hasOwnMachine
-                && members.stream().anyMatch(member -> member.protocolLevel() >= FeatureLevel.MACHINE_VERSIONS)) {
-            return Math.max(protocolLevel, FeatureLevel.MACHINE_VERSIONS);
-        }
-        return members.stream()
-                .mapToInt(member -> Math.min(member.protocolLevel(), ProtocolLevel.AUTOMATIC))
-                .reduce(protocolLevel, Math::max);
+        int wanted = MachineKinds.wantedLevel(
+                machines.stream().flatMap(all -> all.details().stream()).map(MachinesStatus.MachineStatus::kind));
+        int supported = members.stream().mapToInt(MemberStatus::protocolLevel).reduce(protocolLevel, Math::max);
+        int limit = supported >= FeatureLevel.MACHINE_VERSIONS ? wanted : ProtocolLevel.AUTOMATIC;
+        return Math.max(protocolLevel, Math.min(supported, limit));
     }
 
     /**

@@ -80,6 +80,9 @@ public final class FeatureLevel {
     /** Configurations mark the members that are witnesses. */
     public static final int WITNESSES = 4;
 
+    /** Services apply commands by the rules of release 0.6. They read the level from each command's context. */
+    public static final int SERVICE_OUTCOMES = 5;
+
     /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.

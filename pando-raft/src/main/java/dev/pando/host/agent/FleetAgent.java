@@ -6,10 +6,12 @@ import dev.pando.Fleet;
 import dev.pando.HostStatus;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
+import dev.pando.Status;
 import dev.pando.access.HostCaller;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.agent.LocalFleet.Attachment;
 import dev.pando.host.fleet.controller.Controller;
 import dev.pando.host.fleet.controller.Mandate;
@@ -148,16 +150,29 @@ public final class FleetAgent implements Hosts {
     public RaftOptions metadataOptions() {
         long joinNanos = Math.max(MIN_JOIN_NANOS, JOIN_ELECTIONS * resources.electionNanos());
         RaftOptions options = MetadataGroup.options(this::wake).joinTimeout(Duration.ofNanos(joinNanos));
-        return local.supportsLedger() ? options : options.maxProtocolLevel(FeatureLevel.FLEET_LEDGER - 1);
+        int cap = local.highestLevel();
+        return options.maxProtocolLevel(Math.max(cap, FeatureLevel.FLEET_LEDGER - 1));
     }
 
-    /** Returns false while a replica may still be placed on a host that lacks protocol level 4. Called by any thread. */
-    public boolean doAllHostsSupportVersions() {
+    /**
+     * Returns the protocol level up to which a group's replicas can be placed on any host. Called by any thread.
+     *
+     * <p>The metadata group's own level proves that all hosts support level 4. It rises no further, because that would
+     * end rollback for a fleet without services. Beyond it, the levels that the connected hosts announce count.
+     */
+    public int levelOfHosts() {
         Attachment current = local.attachment();
         if (current == null) {
-            return local.supportsLedger() && isStandalone();
+            return isStandalone() ? local.highestLevel() : ProtocolLevel.AUTOMATIC;
         }
-        return current.group().member().committedProtocolLevel() >= FeatureLevel.MACHINE_VERSIONS;
+        LocalMember replica = current.replica();
+        if (replica.committedProtocolLevel() < FeatureLevel.MACHINE_VERSIONS) {
+            return ProtocolLevel.AUTOMATIC;
+        }
+        return replica.briefStatus().members().stream()
+                .mapToInt(Status.MemberStatus::protocolLevel)
+                .filter(level -> level >= FeatureLevel.MACHINE_VERSIONS)
+                .reduce(local.highestLevel(), Math::min);
     }
 
     /** Returns whether the host runs at another address than when it was last in contact with its fleet. */
@@ -392,7 +407,7 @@ public final class FleetAgent implements Hosts {
             controller = null;
         } else if (local.group().filter(group -> group.member().equals(member)).isEmpty()) {
             MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), enrolment::whyIsolated);
-            local.setAttachment(new Attachment(group, new Reconciler(host, resources, group, this, async, screening)));
+            local.setAttachment(new Attachment(member, group, new Reconciler(host, resources, group, this, async, screening)));
             controller = null;
             Member.Subscription unused = member.onTerm(term -> wake());
         }

@@ -4,10 +4,12 @@ import dev.pando.Fleet;
 import dev.pando.NoLeaderException;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.protocol.HostInfo;
+import dev.pando.runtime.local.LocalMember;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,7 @@ final class LocalFleet {
     private String roundProblem = HostInfo.ENTERING;
 
     /** The components that last as long as one running replica of the metadata group. */
-    record Attachment(MetadataGroup group, Reconciler reconciler) {}
+    record Attachment(LocalMember replica, MetadataGroup group, Reconciler reconciler) {}
 
     LocalFleet(FleetHost.Resources resources, Enrolment enrolment, HostGuard guard) {
         this.resources = resources;
@@ -116,7 +118,12 @@ final class LocalFleet {
      * <p>The <em>ledger</em> is the metadata's record of deletions and recoveries. It needs protocol level 4.
      */
     boolean supportsLedger() {
+        return highestLevel() >= FeatureLevel.FLEET_LEDGER;
+    }
+
+    /** Returns the highest protocol level that the host's options allow. Called by any thread. */
+    int highestLevel() {
         int cap = resources.options().maxProtocolLevel();
-        return cap == 0 || cap >= FeatureLevel.FLEET_LEDGER;
+        return cap == 0 ? ProtocolLevel.HIGHEST : cap;
     }
 }

@@ -4,6 +4,7 @@ import dev.pando.RaftOptions;
 import dev.pando.access.AccessControl;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.agent.StartChecks;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
@@ -153,8 +154,8 @@ final class ReplicaEnvironment implements Environment {
 
     /** The controller decides when the metadata group's level rises. */
     @Override
-    public boolean allowsMachineVersions() {
-        return !GroupNames.METADATA.equals(groupName()) && host.fleet.doAllHostsSupportVersions();
+    public int allowedLevel() {
+        return GroupNames.METADATA.equals(groupName()) ? ProtocolLevel.AUTOMATIC : host.fleet.levelOfHosts();
     }
 
     @Override

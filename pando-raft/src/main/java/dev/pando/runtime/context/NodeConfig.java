@@ -6,18 +6,21 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.env.Environment;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * A node's settings: the member's options, converted to the units and limits that the runtime uses. Immutable.
  *
  * @param core the Raft core's timing and limits
  * @param highestLevel the highest protocol level that the member supports, capped by {@code maxProtocolLevel}
- * @param wantsVersions whether the cluster should rise to the level of state machine versions and random seeds
+ * @param wantedLevel the protocol level that the kinds of the member's state machines ask for
+ * @param allowedLevel see {@link Environment#allowedLevel}
  */
-public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel, BooleanSupplier wantsVersions) {
+public record NodeConfig(
+        RaftOptions options, CoreOptions core, int highestLevel, int wantedLevel, IntSupplier allowedLevel) {
     /** The id of the only Raft group that a member runs. */
     public static final long GROUP = 0;
 
@@ -26,7 +29,7 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
 
     /** Creates the settings of a member that has no state machine of the application's own. */
     public NodeConfig(RaftOptions options, CoreOptions core, int highestLevel) {
-        this(options, core, highestLevel, () -> false);
+        this(options, core, highestLevel, ProtocolLevel.AUTOMATIC, () -> highestLevel);
     }
 
     public static NodeConfig from(RaftOptions options, Environment environment) {
@@ -43,16 +46,24 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
                 bounds.preVote());
         int known = environment.highestLevel();
         int cap = options.maxProtocolLevel();
-        boolean hasOwnMachine =
-                options.machines().stream().anyMatch(spec -> !spec.type().kind().startsWith("pando/"));
-        BooleanSupplier wantsVersions = hasOwnMachine ? environment::allowsMachineVersions : () -> false;
-        return new NodeConfig(options, core, cap == 0 ? known : Math.min(known, cap), wantsVersions);
+        int highest = cap == 0 ? known : Math.min(known, cap);
+        int wanted = MachineKinds.wantedLevel(
+                options.machines().stream().map(spec -> spec.type().kind()));
+        return new NodeConfig(options, core, highest, wanted, environment::allowedLevel);
     }
 
     /** The protocol level that the cluster reaches without a command that needs it. */
     public int automaticLevel() {
-        boolean hasVersions = highestLevel >= FeatureLevel.MACHINE_VERSIONS && wantsVersions.getAsBoolean();
-        return hasVersions ? FeatureLevel.MACHINE_VERSIONS : baseLevel();
+        return automaticLevel(highestLevel);
+    }
+
+    /** Like {@link #automaticLevel()}, if the other members support no level above {@code supported}. */
+    public int automaticLevel(int supported) {
+        int level = Math.min(wantedLevel, Math.min(highestLevel, supported));
+        if (level >= FeatureLevel.MACHINE_VERSIONS) {
+            level = Math.min(level, allowedLevel.getAsInt());
+        }
+        return level >= FeatureLevel.MACHINE_VERSIONS ? level : baseLevel();
     }
 
     /** The automatic level while some member does not support state machine versions. */

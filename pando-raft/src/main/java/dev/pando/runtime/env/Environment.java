@@ -118,9 +118,9 @@ public interface Environment extends AutoCloseable {
         return ProtocolLevel.HIGHEST;
     }
 
-    /** Whether the cluster may rise by itself to the protocol level of state machine versions. May change over time. */
-    default boolean allowsMachineVersions() {
-        return true;
+    /** Limits the protocol level to which an application's state machines raise the cluster. May change over time. */
+    default int allowedLevel() {
+        return ProtocolLevel.HIGHEST;
     }
 
     /** See {@link LogOptions#unfilledFrom}. */

@@ -176,8 +176,9 @@ public final class ClusterBootstrap {
     }
 
     private int levelWith(List<Request> others) {
-        int automatic = node.config().automaticLevel();
-        boolean isSupported = others.stream().allMatch(other -> other.join.highestLevel() >= automatic);
-        return isSupported ? automatic : node.config().baseLevel();
+        int supported = others.stream()
+                .mapToInt(other -> other.join.highestLevel())
+                .reduce(node.config().highestLevel(), Math::min);
+        return node.config().automaticLevel(supported);
     }
 }

@@ -87,32 +87,41 @@ public final class ProtocolLevelManager {
     }
 
     public void tick() {
-        if (areVersionsDue()) {
-            raise(FeatureLevel.MACHINE_VERSIONS);
+        int due = dueLevel();
+        if (due > current) {
+            raise(due);
         } else if (current < base && node.isLeader()) {
             raise(base);
         }
     }
 
-    /** Raises the level ahead of the next tick, so that even the first command after a start has a random seed. */
+    /** Raises the level ahead of the next tick, so that even the first command after a start is applied at it. */
     public void beforeAppend() {
-        if (areVersionsDue()) {
-            raise(FeatureLevel.MACHINE_VERSIONS);
+        int due = dueLevel();
+        if (due > current) {
+            raise(due);
         }
     }
 
     /** Returns false if a quiescent group must wake, because its fleet now allows a higher level. */
     public boolean isIdle() {
-        return current < FeatureLevel.MACHINE_CATALOG || !areVersionsDue();
+        return current < FeatureLevel.MACHINE_CATALOG || dueLevel() <= current;
     }
 
-    private boolean areVersionsDue() {
-        return current < FeatureLevel.MACHINE_VERSIONS
-                && highest >= FeatureLevel.MACHINE_VERSIONS
-                && node.isLeader()
-                && node.config().wantsVersions().getAsBoolean()
-                && node.core().followers().stream()
-                        .allMatch(follower -> peers.level(follower.member()) >= FeatureLevel.MACHINE_VERSIONS);
+    /** Returns the level that the application's state machines ask for and all members support, or else the current. */
+    private int dueLevel() {
+        int supported = Math.min(highest, node.config().wantedLevel());
+        if (supported <= current || !node.isLeader()) {
+            return current;
+        }
+        for (FollowerStatus follower : node.core().followers()) {
+            supported = Math.min(supported, peers.level(follower.member()));
+        }
+        if (supported <= current) {
+            return current;
+        }
+        int automatic = node.config().automaticLevel(supported);
+        return automatic >= FeatureLevel.MACHINE_VERSIONS ? automatic : current;
     }
 
     public void connected(MemberId member) {

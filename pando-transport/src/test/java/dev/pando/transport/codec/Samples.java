@@ -342,7 +342,8 @@ public final class Samples {
         samples.put("Hello-client", new Hello(1, 1, ClusterId.UNKNOWN, null, null, 0, 0, 0));
         samples.put("Hello-client-2", new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 0));
         samples.put("Hello-client-3", new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-4", Hello.client(ClusterId.UNKNOWN));
+        samples.put("Hello-client-4", new Hello(1, 4, ClusterId.UNKNOWN, null, null, 0, 0, 0));
+        samples.put("Hello-client-5", Hello.client(ClusterId.UNKNOWN));
         return samples;
     }
 

@@ -100,6 +100,11 @@ final class EntryContext implements CommandContext {
     }
 
     @Override
+    public int protocolLevel() {
+        return Objects.requireNonNull(catalogs).levelAt(index);
+    }
+
+    @Override
     public long session() {
         return session;
     }

@@ -18,6 +18,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.evolution.CommandRandom;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
@@ -72,7 +73,9 @@ public final class DatabaseImport {
         this.options = options;
         boolean isLevelUnset = options.maxProtocolLevel() == 0;
         int limit = isLevelUnset ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
-        this.level = Math.min(limit, FeatureLevel.MACHINE_VERSIONS);
+        int wanted = MachineKinds.wantedLevel(
+                options.machines().stream().map(spec -> spec.type().kind()));
+        this.level = Math.min(limit, Math.max(wanted, FeatureLevel.MACHINE_VERSIONS));
         if (options.isWitness()) {
             throw new IllegalStateException("A witness() cannot import databases. Use the options of a full member.");
         }

@@ -1,0 +1,25 @@
+package dev.pando.internal.format;
+
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.ProtocolLevel;
+import java.util.stream.Stream;
+
+/** What the kinds of a cluster's state machines mean for its protocol level. */
+public final class MachineKinds {
+    private static final String RECIPE_PREFIX = "pando/";
+    private static final String SERVICE = "service";
+
+    private MachineKinds() {}
+
+    /** Returns the protocol level to which state machines of these kinds raise a cluster, without any command. */
+    public static int wantedLevel(Stream<String> kinds) {
+        return kinds.mapToInt(MachineKinds::levelOf).reduce(ProtocolLevel.AUTOMATIC, Math::max);
+    }
+
+    private static int levelOf(String kind) {
+        if (kind.equals(SERVICE)) {
+            return FeatureLevel.SERVICE_OUTCOMES;
+        }
+        return kind.startsWith(RECIPE_PREFIX) ? ProtocolLevel.AUTOMATIC : FeatureLevel.MACHINE_VERSIONS;
+    }
+}
