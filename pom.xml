@@ -112,6 +112,17 @@
     <pando.xlint>all,-processing</pando.xlint>
     <!-- A regular expression for the paths of files that Error Prone skips. CI names the unchanged tests. -->
     <pando.lintSkips/>
+    <!-- Error Prone's checks beside NullAway. If this is empty, all its default checks run, which is much slower. -->
+    <pando.lintChecks>
+      -XepDisableAllChecks
+      -Xep:ArrayEquals -Xep:ArrayHashCode -Xep:ArrayRecordComponent -Xep:ArrayToString -Xep:BadShiftAmount
+      -Xep:BoxedPrimitiveEquality -Xep:ByteBufferBackingArray -Xep:CollectionIncompatibleType -Xep:ComparisonOutOfRange
+      -Xep:DeadException -Xep:DefaultCharset -Xep:EqualsHashCode -Xep:EqualsIncompatibleType -Xep:Finally
+      -Xep:FormatString -Xep:IdentityBinaryExpression -Xep:InfiniteRecursion -Xep:IntLongMath
+      -Xep:ModifyCollectionInEnhancedForLoop -Xep:NarrowingCompoundAssignment -Xep:NonAtomicVolatileUpdate
+      -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:StreamResourceLeak
+      -Xep:StringCaseLocaleUsage -Xep:WaitNotInLoop
+    </pando.lintChecks>
 
     <!-- True for unpublished modules, which also get no sources and Javadoc jars. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -528,7 +539,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <errorprone.flags>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|${pando.lintSkips} -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
+        <errorprone.flags>${pando.lintChecks} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|${pando.lintSkips} -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
       </properties>
       <build>
         <plugins>

@@ -64,26 +64,30 @@ lint_files() {
   dev/lint/compose
 }
 
-# unchanged_tests COMMIT: prints a regular expression for the test files whose name no changed test file has.
-unchanged_tests() {
+# changed_java COMMIT: prints a regular expression for the names of the Java files that differ from that commit.
+changed_java() {
   local names
-  names=$(changed_files "$1" | sed -n 's|.*/src/test/.*/\([^/]*\)\.java$|\1|p' | sort -u | paste -s -d '|' -) || return
-  echo ".*/src/test/java/.*/(?!($names)[.]java)[^/]*"
+  names=$(changed_files "$1" | sed -n 's|.*/\([^/]*\)\.java$|\1|p' | sort -u | paste -s -d '|' -) || return
+  echo "($names)[.]java"
 }
 
-# lint_java [COMMIT]: with a commit, Error Prone skips the tests that have not changed since then. It spends more time
-# on tests than on all other code.
+# lint_java [COMMIT]: without a commit, runs all checks on all files. With one, Error Prone runs only the checks that
+# pom.xml names and skips the unchanged tests, and Spotless skips all unchanged files.
 lint_java() {
-  local skips=
-  (($# == 0)) || skips=$(unchanged_tests "$1")
+  local changed scope=(-Dpando.lintChecks=)
+  if (($# > 0)); then
+    changed=$(changed_java "$1")
+    # Spotless's own ratchetFrom fails in a git worktree.
+    scope=("-Dpando.lintSkips=.*/src/test/java/.*/(?!$changed)[^/]*" "-DspotlessFiles=.*/$changed")
+  fi
   # Each module loads Error Prone again, so the JVM needs a larger code cache. Only Linux has transparent huge pages.
   local flags="-XX:ReservedCodeCacheSize=256m -Xms1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"
   local -x MAVEN_OPTS="$flags ${MAVEN_OPTS:-}"
   # The phase "package" leaves jars, with which the later steps need not compile again.
-  maven package -Plint,full -DskipTests "-Dpando.lintSkips=$skips"
+  maven package -Plint,full -DskipTests "${scope[@]}"
   # The comparison is a separate build. maven.clean.skip keeps the library's classes, which were linted above.
   maven -f dev/benchmarks/compare -pl :compare-harness,:compare-pando,:compare-store,:compare-etcd -am \
-    test-compile -Plint -Dmaven.clean.skip
+    test-compile -Plint -Dmaven.clean.skip "${scope[@]}"
 }
 
 # test_modules [-DPROPERTY...] DIRECTORY...: runs the tests of these modules, and none of their dependencies' tests.
