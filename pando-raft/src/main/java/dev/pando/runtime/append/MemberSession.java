@@ -12,6 +12,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.command.AppendBatcher;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.internal.command.SendQueue;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.limit.OversizedPayloads;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.catalog.CommandValidator;
@@ -424,7 +425,18 @@ public final class MemberSession {
     }
 
     private boolean hasCapacity() {
+        if (!window.isEmpty() && (isSentAlone(window.get(window.first())) || isSentAlone(unsent.peek()))) {
+            return false;
+        }
         return !awaitsLevel && window.size() < MAX_IN_FLIGHT && window.bytes() < MAX_IN_FLIGHT_BYTES;
+    }
+
+    /**
+     * Only the leader can check an operator's request, such as a skip. In a cluster without a catalog, its rejection
+     * ends the session, which would leave the outcome of any other append in flight unknown.
+     */
+    private static boolean isSentAlone(@Nullable PendingAppend<?> append) {
+        return append != null && append.machine() == OperatorEntries.MACHINE;
     }
 
     private void loseSession(String detail) {

@@ -156,7 +156,7 @@ public final class SkipCheck {
         }
         retriedNanos = now;
         // If the configuration lists no state machines, a rejection ends the sender's session. That would leave the
-        // outcome of its other commands unknown, so the wait has no timeout then.
+        // outcome of an older sender's other commands unknown, so the wait has no timeout then.
         return now - waitStartNanos < maxWaitNanos
                 || node.configuration().machines().isEmpty();
     }
@@ -236,8 +236,12 @@ public final class SkipCheck {
                 : doubt + " To postpone the deadline anyway, stop that member, and ask another.";
     }
 
-    /** Returns whether a halted leader understands a forced skip. An older one needs no force. */
+    /**
+     * Returns whether a halted leader understands a forced skip. An older one needs no force. A leader reports what it
+     * has applied only after it has rebuilt the halted state machine, so a field of a later release counts too.
+     */
     public static boolean knowsForce(Packet.StatusReply leader) {
-        return PeerReport.of(leader).has(PeerReport.APPLIED);
+        PeerReport report = PeerReport.of(leader);
+        return report.has(PeerReport.APPLIED) || report.has(PeerReport.REPLACED_INDEX);
     }
 }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.ClientSession;
 import dev.pando.NotDoneException;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,29 @@ final class SkipAfterRestartTest extends BuildsScenario {
         cluster.await(member(third).forceSkipAsync(index));
 
         assertThat(all).extracting(host -> outcome(read(host, A))).containsOnly("0");
+    }
+
+    @Test
+    void skipKeepsItsForceWhileTheLeaderRebuildsItsStateMachine() throws IOException {
+        cluster.await(submit(first, A, "1"));
+        all.forEach(host -> cluster.await(member(host).compactAsync()));
+        crashAndRun(third, Build.CORRECTED);
+
+        // After the halt, the leader cannot rebuild its state machine until it has repaired its snapshot.
+        for (Map.Entry<Path, byte[]> file : first.disk().files().entrySet()) {
+            if (file.getKey().toString().endsWith(".snapshot")) {
+                first.disk().flip(file.getKey(), file.getValue().length - 33, 1);
+            }
+        }
+        CompletableFuture<String> poison = submit(third, A, Build.POISON);
+        cluster.runUntil(() -> status(first).haltedIndex() != 0, 1_000, "the halt");
+        first.stallSnapshotsFor(Duration.ofSeconds(4).toNanos());
+        cluster.await(poison);
+        crashAndRun(third, Build.USUAL);
+
+        cluster.await(member(third).forceSkipAsync(status(third).haltedIndex()));
+
+        assertThat(all).extracting(host -> outcome(read(host, A))).containsOnly("1");
     }
 
     private void assertSkipNeedsForce() {
