@@ -52,7 +52,9 @@ public final class CallWindDown implements WindDown {
     }
 
     void tick() {
-        ticksWithoutQuorum = node.core().canCommit() ? 0 : ticksWithoutQuorum + 1;
+        // During a leadership transfer the member stays ready, so the application still sends it calls.
+        boolean isReadyInTransfer = current == null && components.statusPublisher.isChangingLeader();
+        ticksWithoutQuorum = node.core().canCommit() || isReadyInTransfer ? 0 : ticksWithoutQuorum + 1;
     }
 
     @Override

@@ -372,6 +372,11 @@ public final class StatusPublisher {
         return report;
     }
 
+    /** See {@link AvailabilityMonitor#isChangingLeader}. Called on the node's event loop. */
+    boolean isChangingLeader() {
+        return availability.isChangingLeader();
+    }
+
     boolean isComparing() {
         return components.divergence != null && components.divergence.isComparing();
     }

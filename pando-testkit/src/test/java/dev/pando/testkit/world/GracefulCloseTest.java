@@ -153,6 +153,40 @@ final class GracefulCloseTest {
         assertSucceeded(accepted);
     }
 
+    /** Cuts off the follower in the middle of a leadership transfer, and waits until it is about to lose readiness. */
+    private void stallTransfer() {
+        cluster.await(SumMachine.on(follower).submitAsync(0L));
+        long term = member(follower).status().term();
+        member(leader).transferLeadershipAsync(member(other).self().id());
+        cluster.runUntil(() -> member(follower).status().term() > term, 1_000, "the next term");
+        cluster.cutOff(follower, cluster.othersThan(follower));
+        cluster.runFor(2 * ELECTION_TIMEOUT_MS - 200);
+        assertThat(member(follower).readiness().isReady()).isTrue();
+    }
+
+    @Test
+    void memberThatIsReadyDuringASlowTransferFinishesItsCalls() {
+        stallTransfer();
+        List<CompletableFuture<Long>> accepted = submitMany(SumMachine.on(follower));
+
+        CompletableFuture<Void> stopped = stop(follower, Stop.CLOSE);
+        cluster.runFor(ELECTION_TIMEOUT_MS / 2);
+        cluster.network().healAll();
+        cluster.await(stopped);
+
+        assertSucceeded(accepted);
+    }
+
+    @Test
+    void memberThatClosesDuringAFailedTransferWaitsOnlyForAnElection() {
+        stallTransfer();
+        CompletableFuture<Long> sent = SumMachine.on(follower).submitAsync(1L);
+
+        assertThat(cluster.millisUntil(stop(follower, Stop.CLOSE)))
+                .isBetween(2 * ELECTION_TIMEOUT_MS - 100, 2 * ELECTION_TIMEOUT_MS + 100);
+        assertThat(cluster.failureOf(sent)).isInstanceOf(OutcomeUnknownException.class);
+    }
+
     @Test
     void idleFollowerClosesAtOnce() {
         cluster.await(SumMachine.on(follower).submitAsync(1L));
