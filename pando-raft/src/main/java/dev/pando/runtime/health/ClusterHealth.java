@@ -3,6 +3,7 @@ package dev.pando.runtime.health;
 import dev.pando.Readiness;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.runtime.context.NodeContext;
@@ -111,6 +112,12 @@ public final class ClusterHealth {
     public boolean isRepairing() {
         MachineHealth own = machines.find();
         return own != null && own.neededSnapshotIndex() != 0;
+    }
+
+    /** Returns whether only another member's snapshot can end this member's halt. */
+    public boolean needsOtherState() {
+        MachineHealth own = machines.find();
+        return own != null && (own.isSnapshotWrong() || isRepairing());
     }
 
     /** Returns whether this member is halted at an entry that its leader has passed without a skip. */
@@ -260,6 +267,26 @@ public final class ClusterHealth {
         }
         HealthReport health = HealthReport.of(report);
         return health.state().equals(OK) && health.isHealthyAt(index) && !report.get(PeerReport.NO_QUORUM);
+    }
+
+    /** Returns whether another responsive voter is fit to lead, as far as it has applied the log. */
+    public boolean isAnotherVoterFitToLead() {
+        return node.configuration().voters().stream()
+                .map(Server::id)
+                .filter(voter -> !voter.equals(node.self()) && node.isResponsive(voter))
+                .anyMatch(voter -> isFitToLead(voter, /* index= */ 0));
+    }
+
+    /** Returns whether a member is halted at an entry that it could skip as the leader, and could win an election. */
+    public boolean canLeadSkip(MemberId member) {
+        PeerReport report = poller.of(member);
+        if (report == null || !stateOf(member).equals(HALTED)) {
+            return false;
+        }
+        boolean needsOtherState = report.get(PeerReport.WRONG_STATE) || report.get(PeerReport.NEEDED_SNAPSHOT) != 0;
+        long haltedIndex = report.get(PeerReport.HALTED_INDEX);
+        boolean isSkippable = report.get(PeerReport.APPLIED).values().stream().anyMatch(index -> index < haltedIndex);
+        return isSkippable && !needsOtherState && !report.get(PeerReport.NO_QUORUM);
     }
 
     /**

@@ -57,6 +57,9 @@ public interface MachineHealth {
     /** Returns the lowest index of a snapshot that repairs this member's wrong state; 0 if no repair is due. */
     long neededSnapshotIndex();
 
+    /** Returns whether a state machine has diverged, or an operator is having this member's state replaced. */
+    boolean isSnapshotWrong();
+
     /** Whether a halt has prevented snapshots for so long that the log must not grow further. */
     boolean isLogAtLimit();
 

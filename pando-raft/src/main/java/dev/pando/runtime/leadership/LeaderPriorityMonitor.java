@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * must be responsive and have all committed entries. It must also have applied those that this member failed on, or
  * leadership would bounce when an entry halts every member. For the same reason, a voter whose state machines were
  * recently slow succeeds neither a healthy leader nor a stuck one. Runs on the node's event loop.
+ *
+ * <p>If no voter is healthy, a leader whose state is wrong accepts a halted successor. Otherwise neither halt could
+ * end: a skip needs a leader that has failed on the entry, and a replacement of the state needs a healthy one.
  */
 public final class LeaderPriorityMonitor {
     /**
@@ -164,8 +167,15 @@ public final class LeaderPriorityMonitor {
                 && follower.state() == FollowerStatus.State.PIPELINE
                 && follower.silentTicks() < node.config().electionTicks() / 2
                 && follower.matchIndex() >= (health.isHealthy() ? node.commitIndex() : earlierIndex)
-                && health.isFitToLead(follower.member(), requiredIndex)
+                && isHealthyEnough(follower.member())
                 && (hasFailed() || !health.wasRecentlySlow(follower.member()));
+    }
+
+    private boolean isHealthyEnough(MemberId voter) {
+        if (health.needsOtherState() && !health.isAnotherVoterFitToLead()) {
+            return health.canLeadSkip(voter);
+        }
+        return health.isFitToLead(voter, requiredIndex);
     }
 
     /** Returns whether this member has a problem that is worse than being slow. */

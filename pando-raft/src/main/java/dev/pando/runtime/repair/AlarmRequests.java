@@ -196,7 +196,7 @@ public final class AlarmRequests {
         return null;
     }
 
-    /** Returns why there is no leader to copy from. If this member leads, it starts a transfer. */
+    /** Returns why there is no leader to copy from. If this member leads, it starts a transfer to a healthy voter. */
     private @Nullable Refusal checkSource() {
         boolean hasOtherVoter = node.configuration().voters().stream()
                 .anyMatch(voter -> !voter.isWitness() && !voter.id().equals(node.self()));
@@ -204,7 +204,8 @@ public final class AlarmRequests {
             return invalid("No other voter has a state to copy.");
         }
         long now = node.loop().nanoTime();
-        if (node.isLeader() && !isTransferring && now - nextTransferNanos >= 0) {
+        boolean hasSuccessor = node.isLeader() && health.isAnotherVoterFitToLead();
+        if (hasSuccessor && !isTransferring && now - nextTransferNanos >= 0) {
             nextTransferNanos = now + node.config().electionTimeoutNanos();
             isTransferring = true;
             requests.handle(new Packet.Transfer(node.nextRequestId(), null, false), response -> isTransferring = false);

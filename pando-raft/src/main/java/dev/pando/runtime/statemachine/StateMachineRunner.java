@@ -288,6 +288,7 @@ public final class StateMachineRunner
     }
 
     /** Returns whether the current snapshot may hold a state that is known to be wrong. */
+    @Override
     public boolean isSnapshotWrong() {
         return divergences.isSnapshotWrong();
     }

@@ -1,0 +1,80 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Readiness;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/**
+ * One member's state is to be replaced, and a poison command halts the others. The replacement needs a healthy leader,
+ * so the skip must come first. That needs a leader that has failed on the command.
+ */
+final class ReplacementDuringHaltTest extends BuildsScenario {
+    ReplacementDuringHaltTest() {
+        cluster.await(submit(first, A, "1"));
+        cluster.runFor(1_000);
+    }
+
+    @Test
+    void leaderWhoseStateIsBeingReplacedTransfersToAHaltedVoter() {
+        third.stallSnapshotsFor(Duration.ofSeconds(3).toNanos());
+        first.stallSnapshotsFor(Duration.ofSeconds(3).toNanos());
+        CompletableFuture<Void> replaced = member(third).replaceStateAsync(id(third));
+        cluster.runUntil(() -> !member(third).readiness().isReady(), 1_000, "the replacement");
+
+        skipPoisonAfterElecting(third);
+
+        cluster.await(replaced);
+        assertAllServe();
+    }
+
+    @Test
+    void outvotedLeaderTransfersToAHaltedVoter() {
+        cluster.restart(third, Build.DIVERGES);
+        cluster.runFor(3_000);
+        cluster.restart(third, Build.USUAL);
+
+        skipPoisonAfterElecting(third);
+
+        cluster.await(member(third).replaceStateAsync(id(third)));
+        assertAllServe();
+    }
+
+    @Test
+    void waitingReplacementsCauseNoElectionsWhileNoVoterIsHealthy() {
+        long index = haltWithPoison();
+        long term = member(first).status().term();
+
+        List<CompletableFuture<Void>> replacements = List.of(
+                member(first).replaceStateAsync(id(first)), member(second).replaceStateAsync(id(second)));
+        cluster.runFor(5_000);
+
+        assertThat(member(first).status().term()).isEqualTo(term);
+        cluster.await(member(third).skipAsync(index));
+        replacements.forEach(cluster::await);
+        assertAllServe();
+    }
+
+    private void skipPoisonAfterElecting(SimulatedMachine leader) {
+        long index = haltWithPoison();
+        cluster.await(member(first).transferLeadershipAsync(id(leader)));
+        long term = member(first).status().term();
+        cluster.runFor(10_000);
+
+        cluster.await(member(first).forceSkipAsync(index));
+        assertThat(member(first).status().term()).isEqualTo(term + 1);
+    }
+
+    private void assertAllServe() {
+        cluster.runFor(3_000);
+        assertThat(all).extracting(host -> member(host).readiness()).containsOnly(Readiness.READY);
+        assertThat(all).extracting(host -> outcome(read(host, A))).containsOnly("1");
+    }
+}
