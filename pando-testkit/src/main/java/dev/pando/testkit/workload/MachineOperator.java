@@ -72,7 +72,7 @@ final class MachineOperator {
 
     /** Polls a member for as long as it runs. */
     void watch(SimulatedMachine host, LocalMember member) {
-        poll(host, member, CompletableFuture.completedFuture(null));
+        new Watch(host, member).schedulePoll();
     }
 
     static List<MachineStatus> haltedOn(LocalMember member) {
@@ -82,41 +82,61 @@ final class MachineOperator {
                 .toList();
     }
 
-    /** @param before the previous request to this member */
-    private void poll(SimulatedMachine host, LocalMember member, CompletableFuture<?> before) {
-        world.time().schedule(POLL_NANOS, () -> {
+    /** The operator's work on one run of a member. */
+    private final class Watch {
+        private final SimulatedMachine host;
+        private final LocalMember member;
+
+        /** The latest request to end a halt. */
+        private CompletableFuture<?> haltRequest = CompletableFuture.completedFuture(null);
+
+        /** The latest request to settle an alarm. It may wait for a halt to end, so it must not delay the remedy. */
+        private CompletableFuture<?> alarmRequest = CompletableFuture.completedFuture(null);
+
+        Watch(SimulatedMachine host, LocalMember member) {
+            this.host = host;
+            this.member = member;
+        }
+
+        void schedulePoll() {
+            world.time().schedule(POLL_NANOS, this::poll);
+        }
+
+        private void poll() {
             if (host.member() != member) {
                 return;
             }
-            CompletableFuture<?> inFlight = before;
             List<MachineStatus> halts = haltedOn(member);
             if (halts.isEmpty()) {
                 defects.running(host);
             }
             for (MachineStatus halted : halts) {
-                reached.reached(Situation.MACHINES_HALTED);
-                if (host.member() != member) {
-                    return;
-                }
-                rules.checkHalted(host, member, halted);
-                if (defects.explainsHalt(halted.trouble())) {
-                    continue;
-                }
-                if (halted.name().equals(TallyMachine.LOCAL.name())) {
-                    defects.halted(host, halted);
-                } else if (!healthy.isPoison(MachineIds.of(halted.name()), halted.haltedIndex())) {
-                    onViolation.accept(new Violation(
-                            HealthyOperations.NAME,
-                            "'" + halted.name() + "' halted on " + host + " without poison: " + halted.trouble()));
-                } else if (inFlight == before && before.isDone() && !isIgnored(halted)) {
-                    inFlight = remedy(member, halted);
+                if (host.member() == member) {
+                    handle(halted);
                 }
             }
-            if (inFlight.isDone() && host.member() == member) {
-                inFlight = defects.settleAlarm(member);
+            if (haltRequest.isDone() && alarmRequest.isDone() && host.member() == member) {
+                alarmRequest = defects.settleAlarm(member);
             }
-            poll(host, member, inFlight);
-        });
+            schedulePoll();
+        }
+
+        private void handle(MachineStatus halted) {
+            reached.reached(Situation.MACHINES_HALTED);
+            rules.checkHalted(host, member, halted);
+            if (defects.explainsHalt(halted.trouble())) {
+                return;
+            }
+            if (halted.name().equals(TallyMachine.LOCAL.name())) {
+                defects.halted(host, halted);
+            } else if (!healthy.isPoison(MachineIds.of(halted.name()), halted.haltedIndex())) {
+                onViolation.accept(new Violation(
+                        HealthyOperations.NAME,
+                        "'" + halted.name() + "' halted on " + host + " without poison: " + halted.trouble()));
+            } else if (haltRequest.isDone() && !isIgnored(halted)) {
+                haltRequest = remedy(member, halted);
+            }
+        }
     }
 
     private boolean isIgnored(MachineStatus halted) {
@@ -135,8 +155,7 @@ final class MachineOperator {
 
     /**
      * Skips a poison command. A member that crashed before it recorded the halt cannot tell whether it has applied the
-     * command, and accepts only a forced skip. Forcing is safe, because poison fails everywhere. The operator forces
-     * at once, because without a catalog a rejection would end the session of the member's other commands.
+     * command, and accepts only a forced skip. Forcing is safe, because poison fails everywhere.
      *
      * <p>A restarted member halts at a skipped command until its replay reaches the skip, and may reject another
      * request meanwhile. That rejection fails the future. Any other immediate rejection is thrown, and fails the run.
