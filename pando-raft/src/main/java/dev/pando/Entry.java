@@ -93,7 +93,8 @@ public record Entry(LogEntry encoded) {
      */
     public Optional<String> note() {
         if (kind() == Kind.NOOP && machine() != 0) {
-            return Optional.of("timer of state machine " + machine());
+            String subject = payload().length == 0 ? "timer" : "checksum of the migrations";
+            return Optional.of(subject + " of state machine " + machine());
         }
         if (kind() != Kind.DATA || machine() != OperatorEntries.MACHINE) {
             return Optional.empty();

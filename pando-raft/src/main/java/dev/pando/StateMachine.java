@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * The application's replicated state and the deterministic logic that updates it. Each member has its own instance, and
@@ -154,6 +155,19 @@ public interface StateMachine<C, R> {
      */
     default OptionalInt nextMigration() {
         return OptionalInt.empty();
+    }
+
+    /**
+     * Returns a checksum of the {@linkplain #nextMigration migrations} that have run, or always empty (the default). It
+     * must change only when a migration runs, and must survive a snapshot.
+     *
+     * <p>From protocol level 5 on, the leader records the checksum in the log before the first command of each version.
+     * A member with another checksum halts there, so an edited migration cannot change what those commands did.
+     *
+     * @since 0.6
+     */
+    default OptionalLong migrationChecksum() {
+        return OptionalLong.empty();
     }
 
     /**

@@ -33,6 +33,7 @@ final class ApplicationCallsTest {
     private static final List<Row> TABLE = List.of(
             new Row("factory", Effect.FAILS_START, ApplicationCallsTest::start),
             new Row("FileStateMachine.hasInitialState", Effect.FAILS_START, ApplicationCallsTest::start),
+            new Row("StateMachine.migrationChecksum", Effect.FAILS_START, ApplicationCallsTest::start),
             new Row("StateMachine.onIndexAdvanced", Effect.FAILS_CALL, ApplicationCallsTest::restoreBackup),
             new Row("StateMachine.apply", Effect.HALTS, ApplicationCallsTest::submit),
             new Row("StateMachine.endBatch", Effect.HALTS, ApplicationCallsTest::submit),

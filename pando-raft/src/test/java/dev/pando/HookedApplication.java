@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -213,6 +214,12 @@ final class HookedApplication {
         public Optional<String> writeStall() {
             hit("StateMachine.writeStall");
             return Optional.empty();
+        }
+
+        @Override
+        public OptionalLong migrationChecksum() {
+            hit("StateMachine.migrationChecksum");
+            return OptionalLong.empty();
         }
 
         @Override

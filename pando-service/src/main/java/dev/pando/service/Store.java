@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,16 @@ public interface Store<W, V> extends AutoCloseable {
     /** Returns a checksum of the migrations that have run, which members compare with each result; 0 for none. */
     default int schemaChecksum() {
         return 0;
+    }
+
+    /**
+     * See {@link FileStateMachine#migrationChecksum}. Unlike {@link #schemaChecksum}, it must not change at a version
+     * without a migration.
+     *
+     * @since 0.6
+     */
+    default OptionalLong migrationChecksum() {
+        return OptionalLong.empty();
     }
 
     void endBatch();

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -70,6 +71,11 @@ final class StoreMachine<W, V> extends ServiceMachine<W, V>
     @Override
     public OptionalInt nextMigration() {
         return store.nextMigration();
+    }
+
+    @Override
+    public OptionalLong migrationChecksum() {
+        return store.migrationChecksum();
     }
 
     @Override

@@ -83,6 +83,9 @@ public final class FeatureLevel {
     /** Services apply commands by the rules of release 0.6. They read the level from each command's context. */
     public static final int SERVICE_OUTCOMES = 5;
 
+    /** A timer entry may hold the checksum of its state machine's migrations. */
+    public static final int MIGRATION_RECORDS = 5;
+
     /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.

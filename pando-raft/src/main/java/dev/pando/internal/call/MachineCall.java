@@ -14,6 +14,7 @@ public enum MachineCall {
     RESULT_CHECKSUM("the result codec's resultChecksum()"),
     ON_DEADLINE("onDeadline()"),
     NEXT_DEADLINE("nextDeadlineMs()"),
+    CHECK_MIGRATIONS("the check of migrationChecksum()"),
     END_BATCH("endBatch()"),
     USAGE("usage()"),
     WRITE_STALL("writeStall()"),

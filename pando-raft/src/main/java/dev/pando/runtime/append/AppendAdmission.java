@@ -177,6 +177,9 @@ final class AppendAdmission {
         if (append.machine() == OperatorEntries.MACHINE) {
             fresh = fresh.stream().map(OperatorEntries::forLog).toList();
         }
+        if (unusable == null) {
+            unusable = validator.recordMigrations(append.machine());
+        }
         if (unusable != null && unusable.code() != Refusal.Code.INVALID) {
             reject.accept(rejection(append, unusable, next));
             return;

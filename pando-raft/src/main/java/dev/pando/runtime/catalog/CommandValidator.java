@@ -50,6 +50,7 @@ public final class CommandValidator {
     private final ProtocolLevelManager levels;
     private final MachineVersions versions;
     private final CallTracker calls;
+    private final MigrationRecorder migrations;
 
     /** The catalog that {@link #byId} indexes. */
     private List<CatalogEntry> indexed = List.of();
@@ -68,6 +69,7 @@ public final class CommandValidator {
         this.calls = calls;
         this.levels = levels;
         this.versions = versions;
+        this.migrations = new MigrationRecorder(node, usage);
         this.skipCheck = new SkipCheck(node, health);
         this.haltLimit = new HaltLimit(node, health, skipCheck);
         this.node = node;
@@ -344,6 +346,16 @@ public final class CommandValidator {
     /** Records that the leader has appended checked payloads. */
     public void accept(int machine) {
         usage.appending(machine);
+    }
+
+    /**
+     * Lets the leader {@linkplain MigrationRecorder record} the migrations of a state machine that has been checked.
+     *
+     * @return null if its commands may enter the log now
+     */
+    public @Nullable Refusal recordMigrations(int machine) {
+        boolean isRecorded = migrations.advance(machine, latestVersion(machine));
+        return isRecorded ? null : busy("The leader is running or verifying the state machine's migrations; retry.");
     }
 
     /** Returns whether the leader may append a timer entry for a state machine, and records that it will. */

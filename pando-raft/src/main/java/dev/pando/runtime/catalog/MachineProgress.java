@@ -1,5 +1,6 @@
 package dev.pando.runtime.catalog;
 
+import dev.pando.internal.evolution.MigrationProgress;
 import org.jspecify.annotations.Nullable;
 
 /** What the catalog needs to know of this member's state machines. Called by any thread. */
@@ -9,6 +10,9 @@ public interface MachineProgress {
 
     /** Whether a snapshot or an entry up to {@link #appliedIndex} has data of this state machine. */
     boolean hasUsed(int machine);
+
+    /** Returns null unless the state machine is running, and has a checksum of its migrations. */
+    @Nullable MigrationProgress migrationsOf(int machine);
 
     /** Returns why a state machine is halted, or null if none is. */
     @Nullable String haltMessage(boolean ignoringRawEntries);

@@ -8,6 +8,7 @@ import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
+import dev.pando.internal.evolution.MigrationProgress;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
@@ -270,6 +271,24 @@ public final class StateMachineRunner
     @Override
     public long appliedIndex() {
         return indexWaiters.highestApplied();
+    }
+
+    @Override
+    public @Nullable MigrationProgress migrationsOf(int machine) {
+        for (HostedMachine<?, ?> instance : machines.all()) {
+            if (instance.id() == machine && halts.of(machine) == null) {
+                return instance.migrationProgress();
+            }
+        }
+        return null;
+    }
+
+    /** Returns the ids of the state machines that have a checksum of their migrations. Called by any thread. */
+    List<Integer> withMigrations() {
+        return machines.all().stream()
+                .filter(machine -> machine.migrationProgress() != null)
+                .map(HostedMachine::id)
+                .toList();
     }
 
     @Override

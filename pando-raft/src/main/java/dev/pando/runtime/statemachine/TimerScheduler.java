@@ -39,6 +39,7 @@ public final class TimerScheduler {
         if (!node.isLeader() || !node.hasAppliedOwnTerm() || node.core().transferTarget() != null) {
             return;
         }
+        recordMigrations();
         boolean isTimerPending = timerTerm == node.term() && runner.appliedIndex() < timerIndex;
         long nowMs = node.core().replicatedTimeMs();
         long earliestMs = StateMachine.NO_DEADLINE;
@@ -70,6 +71,15 @@ public final class TimerScheduler {
         long spanMs = deadlineMs - lastMs;
         long intervalMs = checkpointIntervalMs(spanMs - spanMs / (CHECKPOINT_DIVISOR + 1));
         return Math.min(deadlineMs, lastMs + intervalMs) - nowMs;
+    }
+
+    /** Records new migrations without waiting for the next command. */
+    private void recordMigrations() {
+        for (int machine : runner.withMigrations()) {
+            if (validator.checkMachine(machine, null, node.self()) == null) {
+                validator.recordMigrations(machine);
+            }
+        }
     }
 
     private void fire(int machine) {

@@ -80,6 +80,9 @@ public record Halt(
         } else if (machine.lastCall() == MachineCall.END_BATCH) {
             reason = Reason.NO_STATE;
             task = "store the commands that precede entry ";
+        } else if (machine.lastCall() == MachineCall.CHECK_MIGRATIONS) {
+            reason = Reason.NO_STATE; // other migrations have produced the state, so it must serve no read
+            task = "verify its migrations at entry ";
         }
         String name = machine.type().name();
         String advice = reason == Reason.NO_STATE ? "" : COMMITTED;

@@ -19,6 +19,8 @@ import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.evolution.EncodedResult;
+import dev.pando.internal.evolution.MigrationProgress;
+import dev.pando.internal.evolution.MigrationRecord;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.divergence.ResultChecksums;
@@ -62,6 +64,9 @@ public final class HostedMachine<C, R> {
 
     /** The version whose activation makes a deadline due, as of the last change. Read by any thread. */
     private volatile OptionalInt migration = OptionalInt.empty();
+
+    /** Null if the state machine has no checksum of its migrations. Read by any thread. */
+    private volatile @Nullable MigrationProgress migrationProgress;
 
     /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
     private boolean hasState;
@@ -360,7 +365,32 @@ public final class HostedMachine<C, R> {
         run(MachineCall.ON_DEADLINE, () -> {
             handleDeadline();
             updateDeadline();
+            checkMigrations(entry);
         });
+    }
+
+    /** Verifies any record in a timer entry, and publishes what a leader needs to write one. */
+    private void checkMigrations(LogEntry timer) {
+        MigrationProgress before = migrationProgress;
+        if (before == null) {
+            return;
+        }
+        calls.moveTo(MachineCall.CHECK_MIGRATIONS);
+        long checksum = machine.migrationChecksum().orElseThrow();
+        int version = context.activeVersion();
+        int recordedVersion = before.recordedVersion();
+        if (timer.payloadLength() > 0) {
+            MigrationRecord.decode(timer.payload()).verify(checksum, version);
+            recordedVersion = version;
+        }
+        boolean isPostponed = migration.stream().anyMatch(next -> next <= version);
+        MigrationRecord completed = isPostponed ? null : new MigrationRecord(checksum);
+        migrationProgress = new MigrationProgress(timer.term(), version, completed, recordedVersion);
+    }
+
+    /** Returns null if the state machine has no checksum of its migrations. Called by any thread. */
+    public @Nullable MigrationProgress migrationProgress() {
+        return migrationProgress;
     }
 
     private void handleDeadline() {
@@ -383,6 +413,10 @@ public final class HostedMachine<C, R> {
     private void refreshDeadline() {
         deadlineMs = call(MachineCall.NEXT_DEADLINE, () -> Failures.callApplication(machine::nextDeadlineMs));
         migration = call(MachineCall.NEXT_DEADLINE, () -> Failures.callApplication(this::askForMigration));
+        boolean hasChecksum = call(
+                MachineCall.CHECK_MIGRATIONS,
+                () -> Failures.callApplication(() -> machine.migrationChecksum().isPresent()));
+        migrationProgress = hasChecksum ? MigrationProgress.NONE : null;
     }
 
     private OptionalInt askForMigration() {
@@ -399,6 +433,9 @@ public final class HostedMachine<C, R> {
         OptionalInt nextMigration = askForMigration();
         if (!nextMigration.equals(migration)) {
             migration = nextMigration;
+            if (migrationProgress != null) {
+                migrationProgress = MigrationProgress.NONE;
+            }
         }
     }
 
