@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.sqlite.ProgressHandler;
 import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
@@ -23,7 +22,6 @@ final class Checkpoints {
     /** How long commands wait for the running queries. It is below the time after which a state machine is stuck. */
     private static final int READER_WAIT_MS = 2_000;
 
-    private static final int STEPS_PER_INTERRUPT_CHECK = 10_000;
     private static final int PAGES_PER_SYNC = 1_024;
 
     private final Links links;
@@ -66,7 +64,9 @@ final class Checkpoints {
             } finally {
                 isCopying = false;
             }
-            verify(target);
+            try (Link copy = links.openCopy(target)) {
+                StructureCheck.verify(copy);
+            }
             return Set.of();
         };
     }
@@ -108,25 +108,6 @@ final class Checkpoints {
             mover.set("synchronous = OFF");
             source.close();
             mover.set("wal_checkpoint(PASSIVE)");
-        }
-    }
-
-    /** SQLite has no checksums, so only its structure can be verified. */
-    private void verify(Path target) throws SQLException {
-        try (Link copy = links.openCopy(target)) {
-            ProgressHandler.setHandler(copy.connection, STEPS_PER_INTERRUPT_CHECK, new ProgressHandler() {
-                @Override
-                protected int progress() {
-                    return Thread.currentThread().isInterrupted() ? 1 : 0;
-                }
-            });
-            copy.set("ignore_check_constraints = ON");
-            String finding =
-                    copy.query("PRAGMA quick_check(1)", row -> row.getString(1)).get(0);
-            // SQLite checks full-text indexes last. One may lag its content table, and then does so on every member.
-            if (!finding.equals("ok") && !finding.startsWith("malformed inverted index")) {
-                throw links.corruption(new SQLException(finding));
-            }
         }
     }
 

@@ -17,6 +17,11 @@ enum Fault {
     /** The member's disk, memory or locks have caused it, so other members may succeed. */
     LOCAL;
 
+    /** Returns whether other members may not have this fault. */
+    boolean isOfMember() {
+        return this == CORRUPTION || this == LOCAL;
+    }
+
     static Fault of(SQLException error) {
         if (!(error instanceof SQLiteException sqlite)) {
             // The driver's native code reports a failed allocation without a code.

@@ -14,10 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.CoreStatement;
 
 /**
  * Stands between a handler and one of the driver's connections, statements or result sets. The driver offers no
- * authorizer, so this proxy checks the SQL, keeps the transaction from the handler, and reports errors to the
+ * authorizer, so this proxy checks the SQL, keeps Pando's transaction from the handler, and reports errors to the
  * {@link Session}.
  */
 final class Guard implements InvocationHandler {
@@ -31,7 +32,13 @@ final class Guard implements InvocationHandler {
     private final @Nullable Object parent;
 
     /** The SQL in a plain statement's batch. */
-    private final List<String> batch = new ArrayList<>();
+    private final List<HandlerSql> batch = new ArrayList<>();
+
+    /** The SQL of a prepared statement; otherwise empty. */
+    private List<HandlerSql> prepared = List.of();
+
+    /** The driver's statement that has produced this result set; null for other targets. */
+    private @Nullable CoreStatement source;
 
     private Guard(Object target, Session session, @Nullable Object parent) {
         this.target = target;
@@ -62,9 +69,9 @@ final class Guard implements InvocationHandler {
             case "isClosed" -> session.isEnded() || (Boolean) method.invoke(target);
             case "close" -> close(method);
             case "setReadOnly", "setTransactionIsolation" -> null; // hints that libraries give
-            case "setAutoCommit" -> Boolean.TRUE.equals(arguments[0]) ? endTransaction() : null;
-            case "commit" -> endTransaction();
-            case "rollback" -> arguments.length == 0 ? endTransaction() : forward(proxy, method, arguments);
+            case "getAutoCommit" -> session.isAutoCommit();
+            case "setAutoCommit", "commit", "rollback", "abort", "setSavepoint", "releaseSavepoint" ->
+                control(method, arguments);
             default -> forward(proxy, method, arguments);
         };
     }
@@ -76,14 +83,49 @@ final class Guard implements InvocationHandler {
         return proxy;
     }
 
-    private Object endTransaction() throws SQLException {
-        throw session.forbidden(SqlRules.OWN_TRANSACTION);
+    private @Nullable Object control(Method method, Object[] arguments) throws Throwable {
+        switch (method.getName()) {
+            case "setAutoCommit" -> session.setAutoCommit((Boolean) arguments[0]);
+            case "commit" -> session.apply(Control.COMMIT);
+            case "abort" -> session.abort();
+            case "rollback" -> rollback(method, arguments);
+            default -> {
+                return useSavepoint(Control.SAVEPOINT, method, arguments);
+            }
+        }
+        return null;
     }
 
-    /** Closing the connection does nothing, because libraries close what they are given. */
+    private void rollback(Method method, Object[] arguments) throws Throwable {
+        if (arguments.length == 0) {
+            session.apply(Control.ROLLBACK);
+            return;
+        }
+        try {
+            useSavepoint(Control.ROLLBACK_TO_SAVEPOINT, method, arguments);
+        } catch (SQLException | RuntimeException e) { // the savepoint may be null
+            session.rollbackFailed();
+            throw e;
+        }
+    }
+
+    private @Nullable Object useSavepoint(Control control, Method method, Object[] arguments) throws Throwable {
+        session.requireUsable();
+        session.apply(control);
+        return call(method, arguments, List.of());
+    }
+
+    /** The connection stays usable, because libraries close what they are given. */
     private @Nullable Object close(Method close) throws Throwable {
-        if (parent == null || session.isEnded()) {
+        if (session.isEnded()) {
             return null;
+        }
+        if (parent == null) {
+            session.transaction.connectionClosed();
+            return null;
+        }
+        if (target instanceof CoreStatement statement) {
+            session.transaction.returning.remove(statement);
         }
         session.closed(target);
         return call(close, new Object[0], List.of());
@@ -91,8 +133,15 @@ final class Guard implements InvocationHandler {
 
     private @Nullable Object forward(Object proxy, Method method, Object[] arguments) throws Throwable {
         session.requireUsable();
-        List<String> compiled = checkSql(method, arguments);
-        Object result = call(method, arguments, compiled);
+        List<HandlerSql> sql = List.of();
+        Object result;
+        if (source != null) {
+            result = read(source, method, arguments);
+        } else {
+            sql = checkSql(method, arguments);
+            boolean executes = method.getName().startsWith("execute");
+            result = executes ? execute(method, arguments, sql) : call(method, arguments, sql);
+        }
         Class<?> type = method.getReturnType();
         if (result == null || !type.isInterface() || !GUARDED.contains(type)) {
             return result;
@@ -100,16 +149,30 @@ final class Guard implements InvocationHandler {
         if (result instanceof AutoCloseable resource && !(target instanceof Statement)) { // that closes its own results
             session.opened(resource);
         }
-        return new Guard(result, session, proxy).newProxy(type);
+        Guard guard = new Guard(result, session, proxy);
+        if (result instanceof PreparedStatement) {
+            guard.prepared = sql;
+        } else if (target instanceof CoreStatement statement
+                && !method.getName().equals("getGeneratedKeys")) {
+            guard.source = statement;
+        }
+        return guard.newProxy(type);
     }
 
-    /** Checks the SQL among a call's arguments, and returns the SQL that the call compiles. */
-    private List<String> checkSql(Method method, Object[] arguments) throws SQLException {
+    /** Checks and may replace the SQL among a call's arguments, and returns the SQL that the call compiles. */
+    private List<HandlerSql> checkSql(Method method, Object[] arguments) throws SQLException {
         String name = method.getName();
-        boolean takesSql = name.startsWith("execute") || name.startsWith("prepare") || name.equals("addBatch");
-        if (takesSql && arguments.length > 0 && arguments[0] instanceof String sql) {
-            session.check(sql);
-            if (name.equals("addBatch")) {
+        boolean isBatched = name.equals("addBatch");
+        boolean takesSql = name.startsWith("execute") || name.startsWith("prepare") || isBatched;
+        if (takesSql && arguments.length > 0 && arguments[0] instanceof String text) {
+            HandlerSql sql = HandlerSql.of(text);
+            try {
+                arguments[0] = session.check(sql, isBatched);
+            } catch (SQLException e) {
+                notRun(List.of(sql));
+                throw e;
+            }
+            if (isBatched) {
                 batch.add(sql);
             }
             return List.of(sql);
@@ -117,12 +180,48 @@ final class Guard implements InvocationHandler {
         if (!name.endsWith("Batch")) {
             return List.of();
         }
-        List<String> batched = List.copyOf(batch);
+        List<HandlerSql> batched = List.copyOf(batch);
         batch.clear();
         return batched;
     }
 
-    private @Nullable Object call(Method method, Object[] arguments, List<String> compiled) throws Throwable {
+    private @Nullable Object execute(Method method, Object[] arguments, List<HandlerSql> compiled) throws Throwable {
+        CoreStatement statement = (CoreStatement) target;
+        List<HandlerSql> running = compiled.isEmpty() ? prepared : compiled;
+        boolean hasReturning = false;
+        for (HandlerSql sql : running) {
+            session.beforeRunning(sql);
+            hasReturning |= sql.hasReturning();
+        }
+        session.transaction.returning.remove(statement);
+        Object result;
+        try {
+            result = call(method, arguments, compiled);
+        } catch (SQLException e) {
+            notRun(running);
+            throw e;
+        }
+        if (hasReturning) {
+            session.transaction.returning.add(statement);
+        }
+        return result;
+    }
+
+    private void notRun(List<HandlerSql> sql) {
+        if (sql.stream().anyMatch(HandlerSql::undoes)) {
+            session.rollbackFailed();
+        }
+    }
+
+    private @Nullable Object read(CoreStatement statement, Method method, Object[] arguments) throws Throwable {
+        if (session.transaction.returning.wasEndedEarly(statement)) {
+            throw session.forbidden(
+                    "Read the result of RETURNING before you begin or end a transaction or a savepoint.");
+        }
+        return call(method, arguments, List.of());
+    }
+
+    private @Nullable Object call(Method method, Object[] arguments, List<HandlerSql> compiled) throws Throwable {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {

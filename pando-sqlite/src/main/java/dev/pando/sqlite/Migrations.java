@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -26,6 +27,9 @@ final class Migrations {
     /** The checksum of a version without a migration. */
     private static final long NO_STEP = 0;
 
+    /** The checksum of a migration in Java. The current edition subtracts its {@link SqlChecksum} in the table. */
+    private static final long CODE = -1;
+
     private static final String VIOLATIONS = "SELECT count(*) FROM pragma_foreign_key_check";
 
     /** Whether another application has written the database, and this instance is the first to open it. */
@@ -37,25 +41,38 @@ final class Migrations {
     /** The highest recorded version. */
     private int version = NO_SCHEMA;
 
+    /** Covers each recorded version, with the declared checksum of its migration. */
     private int checksum;
+
+    /** Covers only the versions that have a migration, with their checksums in the table. */
+    private long stepsChecksum;
+
+    private final RandomGenerator previewRandom = new SplittableRandom(0);
 
     record Step(Sqlite.Migration code, long checksum) {
         /** The checksum ignores comments, white space and the case of words. */
         static Step ofScript(int version, String sql) {
             CRC32 checksum = new CRC32();
             for (List<String> statement : SqlText.statements(Objects.requireNonNull(sql, "sql"))) {
-                String objection = SqlRules.COMMAND.objectionTo(statement);
+                String objection = isRedundant(statement) ? null : SqlRules.MIGRATION.objectionTo(statement);
                 if (objection != null) {
                     throw new IllegalArgumentException(
                             nameOf(version) + " must follow the rules for a handler. " + objection);
                 }
                 checksum.update(String.join(" ", statement).getBytes(UTF_8));
             }
-            return new Step(connection -> runScript(connection, sql), checksum.getValue() + 1);
+            String script = SqlText.without(sql, Step::isRedundant);
+            return new Step(connection -> runScript(connection, script), checksum.getValue() + 1);
+        }
+
+        /** Schema tools put a script into a transaction, as Pando does anyway. */
+        private static boolean isRedundant(List<String> statement) {
+            Control control = Control.of(statement);
+            return Control.isPlain(statement) && (control == Control.BEGIN || control == Control.COMMIT);
         }
 
         static Step ofCode(Sqlite.Migration code) {
-            return new Step(code, -1);
+            return new Step(code, CODE);
         }
 
         private static void runScript(Connection connection, String sql) throws SQLException {
@@ -77,7 +94,7 @@ final class Migrations {
         isImported = link.count("SELECT count(*) FROM sqlite_schema") > 0;
         link.run("CREATE TABLE pando_migrations (version INTEGER PRIMARY KEY, checksum INTEGER NOT NULL)");
         if (isImported) {
-            record(0);
+            record(0, checksumOf(0));
         }
     }
 
@@ -88,10 +105,10 @@ final class Migrations {
                         "SELECT version, checksum FROM pando_migrations",
                         row -> Map.entry(row.getInt(1), row.getLong(2)))
                 .forEach(row -> recorded.put(row.getKey(), row.getValue()));
-        recorded.keySet().forEach(this::advanceTo);
+        recorded.forEach(this::advanceTo);
         steps.headMap(version, true).keySet().forEach(passed -> recorded.putIfAbsent(passed, NO_STEP));
         recorded.forEach((passed, expected) -> {
-            if (checksumOf(passed) != expected) {
+            if (checksumOf(passed) != Math.max(CODE, expected)) { // code that has run never runs on this file again
                 throw new IllegalStateException(
                         nameOf(passed) + " was changed, added or removed, but the database is" + " already at version "
                                 + version + ". Undo that edit, and add migration " + (version + 1) + " instead.");
@@ -108,25 +125,49 @@ final class Migrations {
         return step == null ? NO_STEP : step.checksum();
     }
 
-    void runUpTo(int active, Supplier<RandomGenerator> random) {
+    /** Migrates the preview. The log decides a migration's edition, so the migration need succeed in only one. */
+    void tryUpTo(int last) {
+        for (int due : steps.headMap(last, true).keySet()) {
+            try {
+                runUpTo(due, Edition.CURRENT, () -> previewRandom);
+            } catch (IllegalStateException failure) {
+                tryOriginalEdition(due, failure);
+            }
+        }
+    }
+
+    private void tryOriginalEdition(int due, IllegalStateException failure) {
+        try {
+            runUpTo(due, Edition.ORIGINAL, () -> previewRandom);
+        } catch (IllegalStateException e) {
+            failure.addSuppressed(e);
+            throw failure;
+        }
+    }
+
+    void runUpTo(int active, Edition edition, Supplier<RandomGenerator> random) {
         if (active <= version) {
             return;
         }
         steps.subMap(version, false, active, true).forEach((due, step) -> {
-            run(due, step, random);
-            record(due);
+            boolean isCode = step.checksum() == CODE;
+            // Only code could catch the error of a forbidden pragma, so only its outcome depends on the rules.
+            SqlRules rules = isCode && edition == Edition.ORIGINAL ? SqlRules.COMMAND : SqlRules.MIGRATION;
+            Session session = writer.newSession(rules, edition);
+            run(due, step, session, random);
+            record(due, isCode ? CODE - session.migrationSql.value() : step.checksum());
         });
         if (version < active) {
-            record(active);
+            record(active, NO_STEP);
         }
     }
 
     /** Foreign keys are off, or dropping a table in order to rebuild it would delete the rows that refer to it. */
-    private void run(int due, Step step, Supplier<RandomGenerator> random) {
+    private void run(int due, Step step, Session session, Supplier<RandomGenerator> random) {
         Link link = writer.link;
         link.set("foreign_keys = OFF");
         try {
-            writer.update(random, connection -> {
+            writer.update(session, random, connection -> {
                 long before = link.count(VIOLATIONS); // an imported database may have some
                 step.code().run(connection);
                 if (link.count(VIOLATIONS) > before) {
@@ -137,19 +178,25 @@ final class Migrations {
             });
         } catch (Exception e) {
             throw new IllegalStateException(
-                    nameOf(due) + " failed, and changed nothing: " + e.getMessage() + ". Deploy a corrected one.", e);
+                    nameOf(due) + " failed, and changed nothing: " + e.getMessage()
+                            + ". If you have edited a deployed migration, undo that. Otherwise deploy a corrected one.",
+                    e);
         }
         link.set("foreign_keys = ON");
+        link.set("legacy_alter_table = OFF");
     }
 
-    private void record(int reached) {
-        writer.link.run("INSERT INTO pando_migrations VALUES (?, ?)", reached, checksumOf(reached));
-        advanceTo(reached);
+    private void record(int reached, long recorded) {
+        writer.link.run("INSERT INTO pando_migrations VALUES (?, ?)", reached, recorded);
+        advanceTo(reached, recorded);
     }
 
-    private void advanceTo(int reached) {
+    private void advanceTo(int reached, long recorded) {
         version = reached;
         checksum = 31 * (31 * checksum + reached) + (int) checksumOf(reached);
+        if (recorded != NO_STEP) {
+            stepsChecksum = 31 * (31 * stepsChecksum + reached) + recorded;
+        }
     }
 
     boolean hasSchema() {
@@ -163,6 +210,10 @@ final class Migrations {
 
     int last() {
         return steps.lastKey();
+    }
+
+    long stepsChecksum() {
+        return stepsChecksum;
     }
 
     int checksum() {

@@ -35,7 +35,7 @@ final class Readers {
             @Override
             public T run() throws Exception {
                 Cancellation.current().onCancel(link.connection.getDatabase()::interrupt);
-                return new Session(link, SqlRules.QUERY).run(work);
+                return new Session(link, SqlRules.QUERY, Edition.CURRENT, /* restart= */ () -> {}).run(work);
             }
 
             @Override

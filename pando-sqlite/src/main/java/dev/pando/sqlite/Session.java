@@ -2,6 +2,7 @@ package dev.pando.sqlite;
 
 import dev.pando.CommandRejectedException;
 import dev.pando.service.Store;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.core.Codes;
@@ -21,6 +24,22 @@ import org.sqlite.core.Codes;
 final class Session {
     private static final int MAX_CAUSES = 32;
 
+    /** Replaces a statement that the {@link NestedTransaction} handles. It has no effect and no result. */
+    private static final String NO_EFFECT = "DROP TABLE IF EXISTS main.pando_nothing";
+
+    private static final String NOT_ALONE =
+            "Pando runs a handler in a transaction, so BEGIN, COMMIT and ROLLBACK cannot"
+                    + " be part of a batch or a script. Run each in a call of its own, without a name.";
+
+    /** The driver names the failed statement of a batch only in its message. */
+    private static final Pattern BATCH_ENTRY = Pattern.compile("batch entry (\\d+):");
+
+    final NestedTransaction transaction;
+
+    /** Stays empty except under {@link SqlRules#MIGRATION}. */
+    final SqlChecksum migrationSql = new SqlChecksum();
+
+    private final Edition edition;
     private final Link link;
     private final SqlRules rules;
     private final Set<AutoCloseable> open = Collections.newSetFromMap(new IdentityHashMap<>(4));
@@ -38,7 +57,15 @@ final class Session {
     private boolean mayHaveChangedSchema;
     private volatile boolean isEnded;
 
-    Session(Link link, SqlRules rules) {
+    /** A step of the {@link #transaction}. */
+    private interface Step {
+        void run() throws SQLException;
+    }
+
+    /** @param restart undoes all of the handler's work, and lets it continue */
+    Session(Link link, SqlRules rules, Edition edition, Runnable restart) {
+        this.edition = edition;
+        this.transaction = new NestedTransaction(link, restart);
         this.link = link;
         this.rules = rules;
     }
@@ -47,6 +74,9 @@ final class Session {
         T result;
         try {
             result = work.run(Guard.of(link.connection, this));
+            if (rejection == null) {
+                take(transaction::requireNotAbandoned);
+            }
         } catch (Exception thrown) {
             throw localFailure == null ? explain(thrown) : localFailure;
         } finally {
@@ -98,13 +128,85 @@ final class Session {
         return rules == SqlRules.QUERY;
     }
 
-    void check(String sql) throws SQLException {
-        for (List<String> statement : SqlText.statements(sql)) {
+    /** Checks a handler's SQL, and returns the SQL for the driver. */
+    String check(HandlerSql sql, boolean isBatched) throws SQLException {
+        if (edition == Edition.CURRENT && sql.onlyBeginsOrEnds() && !isBatched) {
+            return NO_EFFECT;
+        }
+        if (edition == Edition.CURRENT && sql.controls().stream().anyMatch(Control::beginsOrEnds)) {
+            throw forbidden(NOT_ALONE);
+        }
+        for (List<String> statement : sql.statements()) {
             String objection = rules.objectionTo(statement);
             if (objection != null) {
                 throw forbidden(objection);
             }
             mayHaveChangedSchema |= SqlRules.mayChangeSchema(statement);
+            if (rules == SqlRules.MIGRATION) {
+                migrationSql.add(statement);
+            }
+        }
+        return sql.text();
+    }
+
+    /** Called before the driver runs checked SQL. */
+    void beforeRunning(HandlerSql sql) throws SQLException {
+        for (Control control : sql.controls()) {
+            apply(control);
+        }
+        if (sql.mayWrite()) {
+            transaction.markDirty();
+        }
+    }
+
+    void apply(Control control) throws SQLException {
+        if (edition == Edition.CURRENT) {
+            take(() -> transaction.apply(control));
+        } else if (control.beginsOrEnds()) {
+            throw forbidden(SqlRules.OWN_TRANSACTION);
+        }
+    }
+
+    void setAutoCommit(boolean isOn) throws SQLException {
+        if (edition == Edition.CURRENT) {
+            take(() -> transaction.setAutoCommit(isOn));
+        } else if (isOn) {
+            throw forbidden(SqlRules.OWN_TRANSACTION);
+        }
+    }
+
+    boolean isAutoCommit() throws SQLException {
+        requireUsable();
+        return edition == Edition.CURRENT && !transaction.isOpen() && TransactionManagers.isCaller();
+    }
+
+    void abort() throws SQLException {
+        requireUsable();
+        if (edition == Edition.CURRENT) {
+            apply(Control.ROLLBACK);
+        }
+    }
+
+    /** A step that fails rejects the command, because libraries ignore such errors. */
+    private void take(Step step) throws SQLException {
+        requireUsable();
+        try {
+            step.run();
+        } catch (SQLException e) {
+            reject(String.valueOf(e.getMessage()));
+            rejecting.add(e);
+            throw failed(e, List.of());
+        } catch (RuntimeException e) {
+            failLocally(e);
+            throw e;
+        }
+    }
+
+    /** Keeps work from being committed after the handler has tried to undo it. */
+    void rollbackFailed() {
+        if (edition == Edition.CURRENT) {
+            reject(
+                    "A rollback failed, so the whole command was undone. Roll back only to a savepoint that exists, and not in a batch or a script.");
         }
     }
 
@@ -124,15 +226,24 @@ final class Session {
      *
      * @param sql the SQL that the failed call had to compile
      */
-    SQLException failed(SQLException error, List<String> sql) {
-        if (isReadOnly() && error.getErrorCode() == SQLiteErrorCode.SQLITE_READONLY.code) {
+    SQLException failed(SQLException error, List<HandlerSql> sql) {
+        SQLException original = error;
+        boolean mayReject = true;
+        if (error instanceof BatchUpdateException && error.getCause() instanceof SQLException ofEntry) {
+            original = ofEntry;
+            mayReject = edition == Edition.CURRENT;
+        }
+        if (isReadOnly() && original.getErrorCode() == SQLiteErrorCode.SQLITE_READONLY.code) {
             return forbidden("A query cannot change the database. Make this change in a command.");
         }
-        Fault fault = Fault.of(error);
-        if (fault == Fault.LOCAL || fault == Fault.CORRUPTION) {
-            failLocally(link.links.failure(error));
-        } else if (fault == Fault.DATA && hasRun(error, sql)) {
+        Fault fault = Fault.of(original);
+        // In the original edition, SQLITE_BUSY in a batch comes from an open RETURNING, on every member.
+        boolean isCatchable = !mayReject && original.getErrorCode() == Codes.SQLITE_BUSY;
+        if (fault.isOfMember() && !isCatchable) {
+            failLocally(link.links.failure(original));
+        } else if (fault == Fault.DATA && mayReject && hasRun(original, failedPart(error, sql))) {
             rejecting.add(error);
+            rejecting.add(original); // a library may keep only this one
         }
         if (isRolledBack) {
             reject(String.valueOf(error.getMessage()));
@@ -140,8 +251,17 @@ final class Session {
         return error;
     }
 
+    /** Leaves out the other statements of a batch, which may not compile at this point. */
+    private static List<HandlerSql> failedPart(SQLException error, List<HandlerSql> sql) {
+        Matcher entry = BATCH_ENTRY.matcher(String.valueOf(error.getMessage()));
+        if (!entry.lookingAt()) {
+            return sql;
+        }
+        return sql.stream().skip(Long.parseLong(entry.group(1))).limit(1).toList();
+    }
+
     /** Returns whether an error arose in SQL that was running. Only such SQL can have caused a rejection. */
-    private boolean hasRun(SQLException error, List<String> sql) {
+    private boolean hasRun(SQLException error, List<HandlerSql> sql) {
         return error.getErrorCode() != Codes.SQLITE_ERROR || rejection != null || compiles(sql);
     }
 
@@ -149,13 +269,13 @@ final class Session {
      * SQL that does not compile is a bug, such as a column that is used before its migration. A rejection would make a
      * replay lose the commands that an earlier release has applied.
      */
-    private boolean compiles(List<String> sql) {
+    private boolean compiles(List<HandlerSql> sql) {
         try {
-            for (String text : sql) {
-                if (SqlText.statements(text).size() != 1) {
+            for (HandlerSql part : sql) {
+                if (part.statements().size() != 1) {
                     return false; // a later statement may depend on an earlier one, so this cannot be decided
                 }
-                link.connection.prepareStatement(text).close();
+                link.connection.prepareStatement(part.text()).close();
             }
             return true;
         } catch (SQLException e) {
@@ -171,8 +291,8 @@ final class Session {
         rejection = Objects.requireNonNullElse(rejection, reason);
     }
 
-    void rolledBack() {
-        isRolledBack = true;
+    void setRolledBack(boolean hasEnded) {
+        isRolledBack = hasEnded;
     }
 
     void opened(AutoCloseable resource) {

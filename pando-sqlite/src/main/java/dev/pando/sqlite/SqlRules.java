@@ -22,6 +22,9 @@ enum SqlRules {
             "SAVEPOINT",
             "RELEASE")),
 
+    /** Also allows the settings that schema tools change around the rebuild of a table. */
+    MIGRATION(COMMAND.verbs),
+
     /** A query's connection is read-only, which rejects a write after {@code WITH}. */
     QUERY(Set.of("SELECT", "VALUES", "WITH"));
 
@@ -41,6 +44,11 @@ enum SqlRules {
             "FOREIGN_KEY_LIST",
             "FOREIGN_KEY_CHECK",
             "DEFER_FOREIGN_KEYS");
+
+    /** SQLite ignores the first in a transaction, and {@link Migrations} resets the second. */
+    private static final Set<String> MIGRATION_PRAGMAS = Set.of("FOREIGN_KEYS", "LEGACY_ALTER_TABLE");
+
+    private static final Set<String> ROW_VERBS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE");
 
     /** The tables whose rows differ between members, and those of the store itself. */
     private static final Set<String> LOCAL_TABLES = Set.of(
@@ -72,14 +80,15 @@ enum SqlRules {
     @Nullable String objectionTo(List<String> tokens) {
         String verb = tokens.get(0);
         if (verbs.contains(verb)) {
-            return this == COMMAND ? objectionToTables(tokens) : null;
+            return this == QUERY ? null : objectionToTables(tokens);
         }
         if (this == QUERY && List.of("EXPLAIN", "QUERY", "PLAN").contains(verb) && tokens.size() > 1) {
             return objectionTo(tokens.subList(1, tokens.size()));
         }
+        if (Control.of(tokens).beginsOrEnds()) {
+            return OWN_TRANSACTION;
+        }
         return switch (verb) {
-            case "BEGIN", "COMMIT", "END" -> OWN_TRANSACTION;
-            case "ROLLBACK" -> tokens.contains("TO") ? null : OWN_TRANSACTION;
             case "PRAGMA" -> objectionToPragma(tokens);
             case "ATTACH", "DETACH", "VACUUM", "BACKUP", "RESTORE", "EXPLAIN" ->
                 "A handler cannot run " + verb
@@ -98,6 +107,14 @@ enum SqlRules {
                 || tokens.stream().anyMatch(token -> SqlText.nameOf(token).startsWith("SQLITE_STAT"));
     }
 
+    static boolean mayWrite(List<String> tokens) {
+        String verb = tokens.get(0);
+        if (verb.equals("WITH")) {
+            return tokens.contains("INTO") || tokens.contains("UPDATE") || tokens.contains("DELETE");
+        }
+        return ROW_VERBS.contains(verb) || SCHEMA_VERBS.contains(verb);
+    }
+
     private static @Nullable String objectionToTables(List<String> tokens) {
         for (String token : tokens) {
             String name = SqlText.nameOf(token);
@@ -111,10 +128,10 @@ enum SqlRules {
         return null;
     }
 
-    private static @Nullable String objectionToPragma(List<String> tokens) {
+    private @Nullable String objectionToPragma(List<String> tokens) {
         int position = tokens.indexOf(".") == 2 ? 3 : 1;
         String name = position < tokens.size() ? SqlText.nameOf(tokens.get(position)) : "";
-        if (PRAGMAS.contains(name)) {
+        if (PRAGMAS.contains(name) || (this == MIGRATION && MIGRATION_PRAGMAS.contains(name))) {
             return null;
         }
         return "A handler cannot run PRAGMA " + name + ", because Pando manages the settings. Foreign keys are on in"

@@ -3,6 +3,7 @@ package dev.pando.sqlite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /**
  * Splits SQL into statements and tokens, as SQLite's tokenizer and {@code sqlite3_complete} do. Comments and white
@@ -13,20 +14,42 @@ final class SqlText {
 
     private SqlText() {}
 
+    /** A statement's tokens without the final semicolon, and the offset in the SQL after that semicolon. */
+    private record Statement(List<String> tokens, int end) {}
+
+    private record Token(String text, int end) {}
+
     /** Returns the statements that are not empty, without their final semicolons. */
     static List<List<String>> statements(String sql) {
-        List<List<String>> statements = new ArrayList<>();
+        return split(sql).stream().map(Statement::tokens).toList();
+    }
+
+    /** Removes some statements, and leaves the text of the others unchanged. */
+    static String without(String sql, Predicate<List<String>> isRemoved) {
+        StringBuilder kept = new StringBuilder();
+        int start = 0;
+        for (Statement statement : split(sql)) {
+            if (!isRemoved.test(statement.tokens)) {
+                kept.append(sql, start, statement.end);
+            }
+            start = statement.end;
+        }
+        return kept.append(sql, start, sql.length()).toString();
+    }
+
+    private static List<Statement> split(String sql) {
+        List<Statement> statements = new ArrayList<>();
         List<String> current = new ArrayList<>();
-        for (String token : tokens(sql)) {
-            if (!token.equals(";") || isInTriggerBody(current)) {
-                current.add(token);
+        for (Token token : tokens(sql)) {
+            if (!token.text.equals(";") || isInTriggerBody(current)) {
+                current.add(token.text);
             } else if (!current.isEmpty()) {
-                statements.add(current);
+                statements.add(new Statement(current, token.end));
                 current = new ArrayList<>();
             }
         }
         if (!current.isEmpty()) {
-            statements.add(current);
+            statements.add(new Statement(current, sql.length()));
         }
         return statements;
     }
@@ -41,8 +64,8 @@ final class SqlText {
         return kind.equals("TRIGGER") && !tokens.subList(size - 2, size).equals(List.of(";", "END"));
     }
 
-    private static List<String> tokens(String sql) {
-        List<String> tokens = new ArrayList<>();
+    private static List<Token> tokens(String sql) {
+        List<Token> tokens = new ArrayList<>();
         int start = 0;
         while (start < sql.length()) {
             char first = sql.charAt(start);
@@ -53,10 +76,10 @@ final class SqlText {
                 end = after(sql, "*/", start + 2);
             } else if ("'\"`[".indexOf(first) >= 0) { // a doubled quote becomes two tokens, which changes nothing
                 end = after(sql, first == '[' ? "]" : String.valueOf(first), start + 1);
-                tokens.add(sql.substring(start, end));
+                tokens.add(new Token(sql.substring(start, end), end));
             } else if (first > ' ' && first != BYTE_ORDER_MARK) {
                 end = isInWord(first) ? endOfWord(sql, start) : end;
-                tokens.add(sql.substring(start, end).toUpperCase(Locale.ROOT));
+                tokens.add(new Token(sql.substring(start, end).toUpperCase(Locale.ROOT), end));
             }
             start = end;
         }

@@ -13,11 +13,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +44,11 @@ final class SqliteStore implements Store<Connection, Connection> {
         if (isImported || store.nextMigration().isPresent()) {
             Database preview = new Database(context, PREVIEW_FILE, steps);
             store.preview = preview;
-            RandomGenerator random = new SplittableRandom(0);
-            preview.migrations.runUpTo(0, () -> random);
+            preview.migrations.tryUpTo(0);
             if (isImported) {
                 requireColumnsOf(preview, store.database);
             }
-            preview.migrations.runUpTo(steps.lastKey(), () -> random);
+            preview.migrations.tryUpTo(steps.lastKey());
         }
         return store;
     }
@@ -93,7 +91,7 @@ final class SqliteStore implements Store<Connection, Connection> {
 
     @Override
     public void migrate(CommandContext context) {
-        database.migrations.runUpTo(context.version(), context::random);
+        database.migrations.runUpTo(context.version(), Edition.of(context), context::random);
     }
 
     @Override
@@ -102,9 +100,15 @@ final class SqliteStore implements Store<Connection, Connection> {
     }
 
     @Override
+    public OptionalLong migrationChecksum() {
+        return OptionalLong.of(database.migrations.stepsChecksum());
+    }
+
+    @Override
     public <T> T update(CommandContext context, Work<Connection, T> work) throws Exception {
+        Session session = database.writer.newSession(SqlRules.COMMAND, Edition.of(context));
         try {
-            return database.writer.update(context::random, work);
+            return database.writer.update(session, context::random, work);
         } catch (SQLException e) {
             if (nextMigration().isEmpty()) {
                 throw e;

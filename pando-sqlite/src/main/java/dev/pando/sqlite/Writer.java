@@ -39,7 +39,7 @@ final class Writer {
         link.set("cell_size_check = ON");
         link.run("ATTACH ':memory:' AS pando_local");
         link.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY)");
-        session = new Session(link, SqlRules.COMMAND);
+        session = newSession(SqlRules.COMMAND, Edition.ORIGINAL);
         functions = new Functions(link, links.openInMemory(), this::session);
         link.connection.addUpdateListener((change, database, table, rowId) -> checkRowId(change, table, rowId));
         link.connection.addCommitListener(new SQLiteCommitListener() {
@@ -49,7 +49,7 @@ final class Writer {
             @Override
             public void onRollback() {
                 isInTransaction = false;
-                session().rolledBack();
+                session().setRolledBack(true);
             }
         });
     }
@@ -65,9 +65,13 @@ final class Writer {
         }
     }
 
-    <T> T update(Supplier<RandomGenerator> random, Store.Work<Connection, T> work) throws Exception {
+    Session newSession(SqlRules rules, Edition edition) {
+        return new Session(link, rules, edition, this::restart);
+    }
+
+    <T> T update(Session next, Supplier<RandomGenerator> random, Store.Work<Connection, T> work) throws Exception {
         try {
-            T result = beginAndRun(random, work);
+            T result = beginAndRun(next, random, work);
             commit();
             return result;
         } finally {
@@ -75,10 +79,13 @@ final class Writer {
         }
     }
 
-    /** Runs work whose result is replicated, but which each member may run at other times. */
+    /**
+     * Runs work whose result is replicated, but which each member may run at other times. It belongs to no log entry,
+     * so its edition can never change.
+     */
     <T> T inspect(Store.Work<Connection, T> work) throws Exception {
         try {
-            return beginAndRun(Writer::noRandom, work);
+            return beginAndRun(newSession(SqlRules.COMMAND, Edition.ORIGINAL), Writer::noRandom, work);
         } finally {
             cleanUp();
         }
@@ -88,13 +95,25 @@ final class Writer {
         throw new IllegalStateException("The next deadline must depend only on the state, so it cannot use random().");
     }
 
-    private <T> T beginAndRun(Supplier<RandomGenerator> random, Store.Work<Connection, T> work) throws Exception {
-        session = new Session(link, SqlRules.COMMAND);
+    private <T> T beginAndRun(Session next, Supplier<RandomGenerator> random, Store.Work<Connection, T> work)
+            throws Exception {
+        session = next;
         functions.useRandom(random);
-        link.run("BEGIN");
-        isInTransaction = true;
+        begin();
         link.run(RESET_COUNTERS);
         return session.run(work);
+    }
+
+    private void begin() {
+        link.run("BEGIN");
+        isInTransaction = true;
+    }
+
+    /** Undoes the running handler's work, and lets it continue. */
+    private void restart() {
+        link.run("ROLLBACK");
+        session.setRolledBack(false);
+        begin();
     }
 
     private void commit() {

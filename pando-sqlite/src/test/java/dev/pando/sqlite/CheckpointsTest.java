@@ -9,6 +9,8 @@ import dev.pando.CorruptStoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -96,6 +98,57 @@ final class CheckpointsTest {
         try (TestStore db = new TestStore(live, DATABASE).at(0)) {
             db.command("CREATE VIRTUAL TABLE f USING " + module + " (v, content=t)", "INSERT INTO t VALUES ('a')");
 
+            db.store.checkpoint(copy).call();
+
+            assertThat(db.corruptions).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO t VALUES (''); ALTER TABLE t ADD k AS (v ->> 'kind')",
+                "INSERT INTO t VALUES (''); ALTER TABLE t ADD k TEXT AS (v ->> 'kind')",
+                "INSERT INTO t VALUES (-9223372036854775808); ALTER TABLE t ADD k INT AS (abs(v))",
+                "INSERT INTO t VALUES (2e9); ALTER TABLE t ADD k TEXT AS (zeroblob(v))",
+                "INSERT INTO t VALUES ('now'); ALTER TABLE t ADD k TEXT AS (date(v))",
+                "CREATE VIRTUAL TABLE r USING rtree (id, a, b); INSERT INTO r VALUES (1, 2, 3); DELETE FROM r_rowid",
+                "CREATE VIRTUAL TABLE r USING rtree (id, a, b); DELETE FROM r_node",
+                "CREATE VIRTUAL TABLE f USING fts5 (v); INSERT INTO f VALUES ('a'); DELETE FROM f_data WHERE id > 10",
+                "CREATE VIRTUAL TABLE f USING fts5 (v); INSERT INTO f VALUES ('a'); DELETE FROM f_content",
+                "CREATE VIRTUAL TABLE f USING fts5 (v); DELETE FROM f_config",
+                "CREATE VIRTUAL TABLE f USING fts4 (v, content=t); ALTER TABLE t RENAME TO u",
+                "CREATE VIEW w AS SELECT v FROM missing"
+            })
+    void acceptedDataStopsNoCheckpointAndHidesNoCorruptPage(String script, @TempDir Path second) throws Exception {
+        try (TestStore db = new TestStore(live, DATABASE).at(0)) {
+            for (String sql : script.split(";", -1)) {
+                db.command(sql);
+            }
+            db.command("CREATE TABLE last (v)");
+
+            db.store.checkpoint(copy).call();
+
+            assertThat(db.corruptions).isEmpty();
+        }
+        corruptLastPage(copy.resolve(SqliteStore.FILE));
+        try (TestStore db = new TestStore(copy, DATABASE)) {
+            assertThatThrownBy(db.store.checkpoint(second)::call).isInstanceOf(CorruptStoreException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"(v NOT NULL)", "(v TEXT)", "(v BLOB) STRICT", "(v CHECK (v > 5))"})
+    void importedRowsThatViolateTheirTableStopNoCheckpoint(String columns) throws Exception {
+        try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + live.resolve(SqliteStore.FILE))) {
+            TestStore.rows(
+                    plain,
+                    "CREATE TABLE t (v)",
+                    "INSERT INTO t VALUES (NULL), (1)",
+                    "PRAGMA writable_schema = ON",
+                    "UPDATE sqlite_schema SET sql = 'CREATE TABLE t " + columns + "'");
+        }
+        try (TestStore db = new TestStore(live, DATABASE)) {
             db.store.checkpoint(copy).call();
 
             assertThat(db.corruptions).isEmpty();

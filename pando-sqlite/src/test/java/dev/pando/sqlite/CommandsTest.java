@@ -99,11 +99,12 @@ final class CommandsTest {
             Writer writer = new Writer(links, db.directory().resolve(SqliteStore.FILE));
             writer.link.set("max_page_count = 1");
 
-            assertThatThrownBy(() -> writer.update(SplittableRandom::new, connection -> {
-                        Throwable full =
-                                catchThrowable(() -> rows(connection, "INSERT INTO t VALUES (2, zeroblob(99999))"));
-                        throw new CommandRejectedException(full.getMessage());
-                    }))
+            assertThatThrownBy(() -> writer.update(
+                            writer.newSession(SqlRules.COMMAND, Edition.CURRENT), SplittableRandom::new, connection -> {
+                                Throwable full = catchThrowable(
+                                        () -> rows(connection, "INSERT INTO t VALUES (2, zeroblob(99999))"));
+                                throw new CommandRejectedException(full.getMessage());
+                            }))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("full");
         }
@@ -115,23 +116,12 @@ final class CommandsTest {
     }
 
     @Test
-    void handlerCannotEndItsTransactionOrReachOtherFiles() throws Exception {
-        assertRejected("Pando runs", "commit", "/* */ End", "SELECT 1; -- x\n ROLLBACK", "\uFEFFBEGIN");
+    void handlerCannotReachOtherFilesOrKeepItsConnection() throws Exception {
         assertRejected(
                 "member's files", "ATTACH 'x' AS x", "VACUUM INTO 'x'", "backup to x", "EXPLAIN PRAGMA foreign_keys=0");
         assertRejected("settings", "PRAGMA journal_mode = DELETE", "pragma main.\"synchronous\"(2)");
         assertRejected("temporary", "CREATE TEMP TABLE x (a)", "CREATE TABLE temp.x (a)");
         assertRejected("belongs to Pando", "DELETE FROM [pando_records]", "SELECT * FROM dbstat");
-        assertThatThrownBy(() -> db.update(connection -> {
-                    connection
-                            .createStatement()
-                            .executeQuery("SELECT 1")
-                            .getStatement()
-                            .getConnection()
-                            .commit();
-                    return true;
-                }))
-                .hasMessageContaining("Pando runs");
         Connection kept = db.update(connection -> connection);
         assertThatThrownBy(() -> rows(kept, INSERT)).hasMessageContaining("has returned");
     }

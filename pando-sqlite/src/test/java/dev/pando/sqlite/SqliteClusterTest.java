@@ -4,8 +4,10 @@ import static dev.pando.sqlite.TestStore.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.pando.MachineContext;
+import dev.pando.MachineHaltedException;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
@@ -37,6 +39,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs a service on SQLite in real members, and in the simulator. */
 @Tag("slow")
@@ -211,6 +216,54 @@ final class SqliteClusterTest {
     }
 
     @Test
+    void deadlineCanRollBack() {
+        String next = "SELECT ifnull(min(n), " + Long.MAX_VALUE + ") FROM t";
+        Handlers<Connection, Connection> handlers = handlers(SERVICE, FIRST)
+                .onDeadline(db -> Long.valueOf(rows(db, next)), (db, context) -> {
+                    rows(db, "UPDATE t SET id = 9");
+                    db.rollback();
+                    rows(db, "UPDATE t SET n = NULL");
+                });
+        try (TestCluster cluster = TestCluster.start(1, handlers.register(OPTIONS))) {
+            ServiceClient sql = SERVICE.of(cluster.member(0));
+            sql.submit(new Claim(1));
+
+            assertThat(sql.await(ALL, rows -> rows.endsWith("null"))).isEqualTo("1|null");
+        }
+    }
+
+    static List<Arguments> edits() {
+        String index = "CREATE INDEX by_n ON t (n)";
+        String unique = "CREATE UNIQUE INDEX by_n ON t (n)";
+        return List.of(
+                arguments("schema", FIRST, Sqlite.schema(SCHEMA + ";" + unique)),
+                arguments("script", FIRST.migration(1, index), FIRST.migration(1, unique)),
+                arguments(
+                        "code", FIRST.migration(1, db -> rows(db, index)), FIRST.migration(1, db -> rows(db, unique))),
+                arguments("added", FIRST, FIRST.migration(1, unique)),
+                arguments("removed", FIRST.migration(1, index), FIRST));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("edits")
+    void editAfterACrashHaltsTheServiceUntilItIsUndone(String kind, Sqlite deployed, Sqlite edited) {
+        Service next = SERVICE.version(1);
+        RaftOptions original = handlers(next, deployed).register(OPTIONS);
+        try (TestCluster cluster = TestCluster.start(1, original)) {
+            next.of(cluster.member(0)).submit(new Run("INSERT INTO t VALUES (1, 0), (2, 0)"));
+            cluster.crash(cluster.member(0));
+
+            Member halted =
+                    cluster.restart(cluster.member(0), handlers(next, edited).register(OPTIONS));
+
+            assertThatThrownBy(() -> next.of(halted).read(ALL), "%s", kind)
+                    .isInstanceOf(MachineHaltedException.class)
+                    .hasMessageContaining("Undo that edit");
+            assertThat(next.of(cluster.restart(halted, original)).read(ALL)).isEqualTo("1|0 2|0");
+        }
+    }
+
+    @Test
     void declaredErrorOfAQueryReachesItsCaller() {
         Handlers<Connection, Connection> handlers = commands(SERVICE, FIRST).onQuery(Select.class, (db, select) -> {
             try {
@@ -248,10 +301,11 @@ final class SqliteClusterTest {
     }
 
     @Test
-    void editedSchemaRaisesAnAlarmAlthoughTheResultsAreEqual() {
+    void editedSchemaRaisesAnAlarmAtLevelFourAlthoughTheResultsAreEqual() {
         RaftOptions edited = handlers(SERVICE, Sqlite.schema(SCHEMA + "; CREATE TABLE u (a)"))
                 .register(OPTIONS);
-        try (TestCluster cluster = TestCluster.start(2, handlers(SERVICE, FIRST).register(OPTIONS))) {
+        try (TestCluster cluster =
+                TestCluster.start(2, handlers(SERVICE, FIRST).register(OPTIONS.maxProtocolLevel(4)))) {
             CompletableFuture<String> diverged = new CompletableFuture<>();
             cluster.addMember(edited).onEvent(event -> {
                 if (event.kind() == MemberEvent.Kind.DIVERGED) {

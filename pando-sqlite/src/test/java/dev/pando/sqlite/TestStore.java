@@ -23,11 +23,18 @@ final class TestStore implements MachineContext, AutoCloseable {
     final Store<Connection, Connection> store;
     final List<CorruptStoreException> corruptions = new ArrayList<>();
     private final Path directory;
+    private int level = 5;
 
-    record Context(long index, long timeMs, int version, RandomGenerator random) implements CommandContext {
-        static Context at(int version) {
-            return new Context(1, 0, version, new SplittableRandom(7));
-        }
+    record Context(long index, long timeMs, int version, int protocolLevel, RandomGenerator random)
+            implements CommandContext {}
+
+    private Context contextAt(int version) {
+        return new Context(1, 0, version, level, new SplittableRandom(7));
+    }
+
+    TestStore atLevel(int protocolLevel) {
+        level = protocolLevel;
+        return this;
     }
 
     TestStore(Path directory, Sqlite database) throws IOException {
@@ -36,12 +43,24 @@ final class TestStore implements MachineContext, AutoCloseable {
     }
 
     TestStore at(int version) {
-        store.migrate(Context.at(version));
+        store.migrate(contextAt(version));
         return this;
     }
 
     <T> T update(Store.Work<Connection, T> work) throws Exception {
-        return store.update(Context.at(0), work);
+        return store.update(contextAt(0), work);
+    }
+
+    /** A handler without a result. */
+    interface Action {
+        void run(Connection connection) throws Exception;
+    }
+
+    void run(Action action) throws Exception {
+        update(connection -> {
+            action.run(connection);
+            return true;
+        });
     }
 
     /** Runs statements as one command, and returns the rows of the last. */

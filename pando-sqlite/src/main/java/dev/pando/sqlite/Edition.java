@@ -1,0 +1,21 @@
+package dev.pando.sqlite;
+
+import dev.pando.CommandContext;
+
+/** The behaviour of a handler's connection. A log entry always replays with the edition of its protocol level. */
+enum Edition {
+    /**
+     * Up to level 4. A commit or rollback only throws, and an error in a plain statement's batch counts as a bug in the
+     * handler.
+     */
+    ORIGINAL,
+
+    /** From level 5 on. A handler has a {@link NestedTransaction}, and a batch fails like a single statement. */
+    CURRENT;
+
+    private static final int CURRENT_LEVEL = 5;
+
+    static Edition of(CommandContext context) {
+        return context.protocolLevel() >= CURRENT_LEVEL ? CURRENT : ORIGINAL;
+    }
+}
