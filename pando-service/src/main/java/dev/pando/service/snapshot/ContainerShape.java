@@ -1,8 +1,6 @@
 package dev.pando.service.snapshot;
 
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import dev.pando.service.values.Property;
 import dev.pando.service.values.Types;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -22,8 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * JDK's classes, or states that the container is like its initial value.
  */
 final class ContainerShape implements Shape {
+    static final String IS_A_VIEW = "is a view of another collection. Create the view where you use it.";
+
     /** The kind of a container that only the application's constructor can create, such as one with a comparator. */
     private static final String LIKE_INITIAL = "initial";
 
@@ -93,32 +91,69 @@ final class ContainerShape implements Shape {
     }
 
     @Override
-    public boolean isConstant(Object value) {
-        String name = value.getClass().getName();
-        return name.startsWith("java.util.ImmutableCollections$") || name.startsWith("java.util.Collections$Empty");
+    public boolean isImmutable(Object value) {
+        return Containers.isImmutable(value) || isCopiedForEachReference(value);
     }
 
     @Override
-    public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+    public boolean isCopiedForEachReference(Object value) {
+        boolean isOfJdk =
+                Containers.isOfFactory(value) || value.getClass().getName().startsWith("java.util.Collections$Empty");
+        return isOfJdk && Containers.keysOf(value).isEmpty();
+    }
+
+    @Override
+    public boolean accepts(Object value) {
+        return type.getRawClass().isInstance(value);
+    }
+
+    static boolean hasFixedSize(Object value) {
+        return FIXED.matcher(value.getClass().getName()).matches();
+    }
+
+    @Override
+    public Object copy(Object value, @Nullable Object initial, TrialRestore trial) throws IOException {
         String kind = kindOf(value);
-        if (initial != null && initial.getClass().getName().startsWith("java.util.Collections$Unmodifiable")) {
-            throw out.cannotHold("is a view of another collection. Create the view where you use it.");
+        if (initial != null && Containers.isUnmodifiableView(initial)) {
+            throw trial.cannotHold(IS_A_VIEW);
         }
-        if (kind.equals(LIKE_INITIAL) && !(isLike(value, initial) && canBeFilled(value.getClass()))) {
+        Object container = containerFor(kind, initial, trial);
+        if (container == null
+                || (kind.equals(LIKE_INITIAL) && !(isLike(value, initial) && canBeFilled(value.getClass())))) {
             String what = value.getClass().getName() + (comparatorOf(value) == null ? "" : " with a comparator");
-            throw out.cannotHold("holds a " + what + ", which a restore cannot create. Use a standard collection in"
+            throw trial.cannotHold("holds a " + what + ", which a restore cannot create. Use a standard collection in"
                     + " its natural order, or create this one in the initializer of its own field.");
         }
-        out.json.writeStartArray();
-        out.json.writeString(kind);
+        List<@Nullable Object> contents =
+                new ArrayList<>(Containers.keysOf(value).size() * shapes.size());
         if (value instanceof Map<?, ?> map) {
             for (Map.Entry<?, ?> entry : map.entrySet()) {
-                out.write(shapes.get(0), entry.getKey(), null);
-                out.write(shapes.get(1), entry.getValue(), null);
+                contents.add(trial.copy(shapes.get(0), entry.getKey(), null));
+                contents.add(trial.copy(shapes.get(1), entry.getValue(), null));
             }
         } else {
             for (Object element : (Collection<?>) value) {
-                out.write(shapes.get(0), element, null);
+                contents.add(trial.copy(shapes.get(0), element, null));
+            }
+        }
+        Filling filling = new Filling(container, contents, trial.field);
+        fill(kind, filling, trial);
+        boolean isUnchanged = Containers.isOfFactory(value) && filling.hasContentsOf(value);
+        return isUnchanged ? value : container;
+    }
+
+    @Override
+    public void write(Object value, GraphWriter out) throws IOException {
+        out.json.writeStartArray();
+        out.json.writeString(kindOf(value));
+        if (value instanceof Map<?, ?> map) {
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                out.write(shapes.get(0), entry.getKey());
+                out.write(shapes.get(1), entry.getValue());
+            }
+        } else {
+            for (Object element : (Collection<?>) value) {
+                out.write(shapes.get(0), element);
             }
         }
         out.json.writeEndArray();
@@ -141,41 +176,42 @@ final class ContainerShape implements Shape {
         }
         Class<?> parent = container.getSuperclass();
         return !KIND_OF.get(parent).equals(LIKE_INITIAL)
-                && Property.allOf(TypeFactory.defaultInstance().constructType(container))
-                        .isEmpty();
+                && Values.savedFieldsOf(container).isEmpty();
     }
 
     /** Returns the class of a container's comparator, or null if it has none. */
     private static @Nullable Class<?> comparatorOf(Object container) {
-        Comparator<?> comparator = null;
-        if (container instanceof SortedMap<?, ?> map) {
-            comparator = map.comparator();
-        } else if (container instanceof SortedSet<?> set) {
-            comparator = set.comparator();
-        } else if (container instanceof PriorityQueue<?> queue) {
-            comparator = queue.comparator();
-        }
+        Comparator<?> comparator = Containers.comparatorOf(container);
         return comparator == null ? null : comparator.getClass();
     }
 
     @Override
     public Object read(@Nullable Object initial, GraphReader in) throws IOException {
         String kind = in.readTag();
+        Object container = containerFor(kind, initial, in);
+        if (container == null) {
+            throw in.mismatch("the field held another kind of collection (" + kind + ")");
+        }
+        fill(kind, new Filling(container, in.readRest(shapes), null), in);
+        return container;
+    }
+
+    /** Returns the container to fill, or null if the field can have none of that kind. */
+    private @Nullable Object containerFor(String kind, @Nullable Object initial, Restore restore) {
         boolean isReusable = initial != null
                 && kind.equals(kindOf(initial))
                 && (kind.equals(LIKE_INITIAL) || kind.equals(initial.getClass().getSimpleName()));
-        Object reused = isReusable ? in.claim(Objects.requireNonNull(initial)) : null;
+        Object reused = isReusable ? restore.claim(Objects.requireNonNull(initial)) : null;
         Object container = reused == null ? create(kind) : reused;
-        if (container == null || !type.getRawClass().isInstance(container)) {
-            throw in.mismatch("the field held another kind of collection (" + kind + ")");
-        }
-        Filling filling = new Filling(container, in.readRest(shapes));
+        return container != null && accepts(container) ? container : null;
+    }
+
+    private static void fill(String kind, Filling filling, Restore restore) throws IOException {
         if (kind.equals(LIKE_INITIAL)) {
-            in.defer(filling); // a comparator or an overridden method may use other fields
+            restore.defer(filling); // a comparator or an overridden method may use other fields
         } else {
-            in.fill(List.of(filling));
+            restore.fill(filling);
         }
-        return container;
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // the elements of these two classes are enums

@@ -4,30 +4,28 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what a {@link GraphWriter} has written. Not thread-safe. */
-final class GraphReader {
+final class GraphReader extends Restore {
     final JsonParser json;
 
-    private final Map<Integer, @Nullable Object> byId = new HashMap<>();
+    final ValuePool scalars = new ValuePool();
 
-    /** The initial values that were filled. A constructor may put one object in fields that differ later. */
-    private final Set<Object> claimed = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Constants constants;
+    private final Map<Integer, Object> byId = new HashMap<>();
 
-    /** For each initial object, the one that another call of the same constructor has put in its place. */
-    final IdentityHashMap<Object, Object> twins = new IdentityHashMap<>();
+    /** The ids of the shared immutable containers. */
+    private final IdentityHashMap<Object, Integer> sharedContainers = new IdentityHashMap<>();
 
-    private final List<Filling> deferred = new ArrayList<>();
-
-    GraphReader(JsonParser json) {
+    GraphReader(JsonParser json, Constants constants) {
         this.json = json;
+        this.constants = constants;
     }
 
     /** Reads the value that starts at the current token. */
@@ -44,12 +42,45 @@ final class GraphReader {
         int id = json.getIntValue();
         JsonToken next = json.nextToken();
         if (next != JsonToken.END_ARRAY) {
-            byId.put(id, shape.read(initial, this));
+            byId.put(id, readWhole(id, shape, initial));
             moveTo(JsonToken.END_ARRAY);
         } else if (!byId.containsKey(id)) {
             throw mismatch("it shares an object with a field that this release lacks");
         }
         return byId.get(id);
+    }
+
+    private Object readWhole(int id, Shape shape, @Nullable Object initial) throws IOException {
+        Object value = Objects.requireNonNull(shape.read(id < 0 ? null : initial, this));
+        Object known = id < 0 ? byId.get(id) : null;
+        if (known != null
+                && known.equals(value)
+                && shape.accepts(known)) { // a release may have changed one field's type
+            return known;
+        }
+        if (id < 0 && shape instanceof ContainerShape) {
+            Object immutable = Containers.unmodifiable(value);
+            if (!shape.accepts(immutable)) {
+                return value;
+            }
+            sharedContainers.put(immutable, id);
+            return constants.resolve(id, immutable);
+        }
+        return constants.resolve(id, value);
+    }
+
+    /** {@code List.copyOf} does not copy its own result, so all records that get that result keep sharing it. */
+    @Override
+    void replaced(Object argument, Object stored) {
+        Integer id = sharedContainers.get(argument);
+        if (id != null && Containers.isOfFactory(stored) && stored.equals(argument)) {
+            byId.put(id, stored);
+        }
+    }
+
+    @Override
+    IOException cannotFill(Filling filling, String problem) {
+        return mismatch("a " + filling.container().getClass().getName() + " " + problem);
     }
 
     /** Reads the rest of an array, whose elements have the given shapes in turn. */
@@ -66,37 +97,6 @@ final class GraphReader {
         require(JsonToken.START_ARRAY);
         moveTo(JsonToken.VALUE_STRING);
         return json.getText();
-    }
-
-    /** Returns an initial value that the caller may fill, or null if it already holds another value. */
-    @Nullable Object claim(Object initial) {
-        boolean isFirst = claimed.add(initial);
-        return isFirst ? initial : null;
-    }
-
-    /** Fills a container later, when the object whose constructor has created it has all its fields. */
-    void defer(Filling filling) {
-        deferred.add(filling);
-    }
-
-    int deferredCount() {
-        return deferred.size();
-    }
-
-    void fillDeferredFrom(int position) throws IOException {
-        List<Filling> due = deferred.subList(position, deferred.size());
-        fill(due);
-        due.clear();
-    }
-
-    void fill(List<Filling> fillings) throws IOException {
-        Filling.runAll(fillings);
-        for (Filling filling : fillings) {
-            if (filling.size() != filling.expectedSize()) {
-                throw mismatch("a " + filling.container().getClass().getName() + " accepts only " + filling.size()
-                        + " of its " + filling.expectedSize() + " elements");
-            }
-        }
     }
 
     void moveTo(JsonToken expected) throws IOException {

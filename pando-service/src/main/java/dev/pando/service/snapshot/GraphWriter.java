@@ -3,79 +3,115 @@ package dev.pando.service.snapshot;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.pando.service.values.Property;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one snapshot. A value that has an identity is written as {@code [ID, VALUE]} at first, and as {@code [ID]}
- * afterwards. Not thread-safe.
+ * Writes the snapshot of a state that has passed a {@link TrialRestore}. Not thread-safe.
+ *
+ * <p>A value that has an identity is written as {@code [ID, VALUE]} at first, and as {@code [ID]} afterwards. A later
+ * release may remove the field that has the first occurrence. An immutable value is therefore written whole once more,
+ * under the same id, for each other path of fields that leads to it.
+ *
+ * <p>The id of a shared immutable value is negative, and so are those of {@link Constants}. Release 0.5 treats these ids
+ * like any other, so it can read the snapshot.
  */
 final class GraphWriter {
-    /** Keeps the recursion of a restore within any stack, and the JSON within Jackson's limit of 1,000 levels. */
-    private static final int MAX_DEPTH = 400;
-
     final JsonGenerator json;
 
+    private final Constants constants;
+    private final Set<Object> shared;
+
+    /** The ids of the shared values that were written. */
     private final IdentityHashMap<Object, Integer> ids = new IdentityHashMap<>();
 
-    /** The ids of the values that enclose the one being written. */
-    private final Deque<Integer> enclosing = new ArrayDeque<>();
+    /** Whether the enclosing value may be written whole again, so that its parts occur more than once too. */
+    private boolean isInShared;
 
     private int nextId;
-    private int depth;
+    private FieldPath path = new FieldPath(null, null);
 
-    /** The innermost field that is being written, for messages. */
-    private @Nullable Property field;
+    /** The fields that lead to a value. The path of a recursive type has each field once. */
+    private static final class FieldPath {
+        final @Nullable FieldPath parent;
+        final @Nullable Property last;
+        final IdentityHashMap<Property, FieldPath> children = new IdentityHashMap<>(4);
 
-    GraphWriter(JsonGenerator json) {
-        this.json = json;
-    }
+        /** The shared immutable values that were written whole at this path. */
+        final Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
-    void writeField(Property property, Shape shape, Object owner, @Nullable Object initial) throws IOException {
-        Property outer = field;
-        field = property;
-        json.writeFieldName(property.name());
-        write(shape, property.read(owner), initial);
-        field = outer;
-    }
-
-    void write(Shape shape, @Nullable Object value, @Nullable Object initial) throws IOException {
-        if (depth > MAX_DEPTH) {
-            throw cannotHold("is nested more than " + MAX_DEPTH + " levels deep. Keep its objects in a collection.");
+        FieldPath(@Nullable FieldPath parent, @Nullable Property last) {
+            this.parent = parent;
+            this.last = last;
         }
-        depth++;
+
+        FieldPath with(Property field) {
+            return children.computeIfAbsent(field, added -> contains(added) ? this : new FieldPath(this, added));
+        }
+
+        private boolean contains(Property field) {
+            return field.equals(last) || (parent != null && parent.contains(field));
+        }
+    }
+
+    /** @param shared the values to which the state has more than one reference */
+    GraphWriter(JsonGenerator json, Constants constants, Set<Object> shared) {
+        this.json = json;
+        this.constants = constants;
+        this.shared = shared;
+    }
+
+    void writeField(Property property, Shape shape, Object owner) throws IOException {
+        FieldPath outer = path;
+        path = outer.with(property);
+        json.writeFieldName(property.name());
+        write(shape, property.read(owner));
+        path = outer;
+    }
+
+    void write(Shape shape, @Nullable Object value) throws IOException {
         if (value == null) {
             json.writeNull();
         } else if (shape.hasIdentity()) {
-            writeOnce(shape, value, initial);
+            writeWithId(shape, value);
         } else {
-            shape.write(value, initial, this);
+            shape.write(value, this);
         }
-        depth--;
     }
 
-    private void writeOnce(Shape shape, Object value, @Nullable Object initial) throws IOException {
-        int newId = nextId;
-        nextId++;
-        Integer knownId = shape.isConstant(value) ? null : ids.putIfAbsent(value, newId);
+    private void writeWithId(Shape shape, Object value) throws IOException {
+        boolean wasInShared = isInShared;
+        boolean isShared = (wasInShared || shared.contains(value)) && !shape.isCopiedForEachReference(value);
+        boolean isSharedImmutable = isShared && shape.isImmutable(value);
+        Integer knownId = isShared ? ids.get(value) : null;
+        int id = knownId == null ? newId(value, isSharedImmutable) : knownId;
+        if (isShared) {
+            ids.put(value, id);
+        }
+        boolean isWhole = knownId == null;
+        if (isSharedImmutable) {
+            isWhole = path.written.add(value);
+        }
         json.writeStartArray();
-        if (knownId == null) {
-            json.writeNumber(newId);
-            enclosing.push(newId);
-            shape.write(value, initial, this);
-            enclosing.pop();
-        } else if (enclosing.contains(knownId)) {
-            throw cannotHold("refers back to an object that contains it. Keep that object's id instead.");
-        } else {
-            json.writeNumber(knownId);
+        json.writeNumber(id);
+        if (isWhole) {
+            isInShared = isSharedImmutable;
+            shape.write(value, this);
+            isInShared = wasInShared;
         }
         json.writeEndArray();
     }
 
-    /** @param problem completes a sentence about the current field, and gives the remedy */
-    IOException cannotHold(String problem) {
-        return new IOException((field == null ? "The state " : "The field " + field + " ") + problem);
+    private int newId(Object value, boolean isSharedImmutable) {
+        Constants.Constant constant = constants.find(value);
+        if (constant != null) {
+            return constant.id();
+        }
+        int id = nextId;
+        nextId++;
+        // With a positive id, a second instance of a singleton's class would be restored as the singleton.
+        return isSharedImmutable || constants.singletonLike(value) != null ? ~id : id;
     }
 }

@@ -8,10 +8,11 @@ import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -42,8 +43,19 @@ final class ObjectShape implements Shape {
         /** A nested record does not count, because it keeps its own identity if it needs one. */
         boolean isMutableIn(Object owner) {
             Object value = shape.hasIdentity() ? field.read(owner) : null;
-            return value != null && !(value instanceof Record) && !shape.isConstant(value);
+            return value != null && !(value instanceof Record) && !shape.isImmutable(value);
         }
+
+        boolean isSameIn(Object owner, Object other) {
+            Object value = field.read(owner);
+            Object otherValue = field.read(other);
+            boolean isPlainData = field.type().isPrimitive() || value instanceof String || value instanceof byte[];
+            return isPlainData ? Objects.deepEquals(value, otherValue) : value == otherValue;
+        }
+    }
+
+    private interface FieldSetter {
+        void setAll(Object instance) throws IOException;
     }
 
     /** @param factory creates an empty instance; null to use the constructor */
@@ -106,48 +118,96 @@ final class ObjectShape implements Shape {
 
     /** A record's constructor may copy a mutable component, so two copies of such a record would not share it. */
     @Override
-    public boolean isConstant(Object value) {
+    public boolean isImmutable(Object value) {
         return type.isRecord() && parts.values().stream().noneMatch(part -> part.isMutableIn(value));
     }
 
     @Override
-    public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+    public Object copy(Object value, @Nullable Object initial, TrialRestore trial) throws IOException {
         if (value.getClass() != type) {
-            throw out.cannotHold("holds a " + value.getClass().getName() + " instead of its declared " + type.getName()
-                    + ". Declare a sealed interface for both.");
+            throw trial.cannotHold("holds a " + value.getClass().getName() + " instead of its declared "
+                    + type.getName() + ". Declare a sealed interface for both.");
         }
-        Object model = isReusable(initial) ? initial : empty;
-        Set<Object> claimed = Collections.newSetFromMap(new IdentityHashMap<>(0));
+        if (type.isRecord()) {
+            return copyRecord(value, trial);
+        }
+        return restoreObject(initial, trial, instance -> {
+            for (Part part : parts.values()) {
+                Object own = ownValueOf(part, instance, trial);
+                part.field().write(instance, trial.copyField(part.field(), part.shape(), value, own));
+            }
+        });
+    }
+
+    /** Returns the record itself if its copy has the same components, so that the copy takes no memory. */
+    private Object copyRecord(Object value, TrialRestore trial) throws IOException {
+        List<@Nullable Object> components = new ArrayList<>(parts.size());
+        for (Part part : parts.values()) {
+            components.add(trial.copyField(part.field(), part.shape(), value, null));
+        }
+        Object copy = restoreRecord(components, trial);
+        for (Part part : parts.values()) {
+            if (!part.isSameIn(value, copy)) {
+                return copy;
+            }
+        }
+        return value;
+    }
+
+    @Override
+    public void write(Object value, GraphWriter out) throws IOException {
         out.json.writeStartObject();
         for (Part part : parts.values()) {
-            Object own =
-                    model != null && part.shape().hasIdentity() ? part.field().read(model) : null;
-            boolean isFirst = !claimed.contains(own); // a restore can fill an initial value only once
-            if (own != null) {
-                claimed.add(own);
-            }
-            out.writeField(part.field(), part.shape(), value, isFirst ? own : null);
+            out.writeField(part.field(), part.shape(), value);
         }
         out.json.writeEndObject();
     }
 
     @Override
     public Object read(@Nullable Object initial, GraphReader in) throws IOException {
-        if (type.isRecord()) {
-            Map<String, @Nullable Object> values = readFields(null, in);
-            return creator.apply(parts.values().stream()
-                    .map(part -> componentOf(part.field(), values))
-                    .toArray());
+        if (!type.isRecord()) {
+            return restoreObject(initial, in, instance -> setFields(instance, in));
         }
-        Object reused = isReusable(initial) ? in.claim(Objects.requireNonNull(initial)) : null;
+        Map<String, @Nullable Object> values = readFields(null, in);
+        List<@Nullable Object> components = new ArrayList<>(parts.size());
+        parts.values().forEach(part -> components.add(componentOf(part.field(), values)));
+        return restoreRecord(components, in);
+    }
+
+    private Object restoreRecord(List<@Nullable Object> components, Restore restore) {
+        components.replaceAll(restore::argumentFor);
+        Object restored = construct(components);
+        Iterator<@Nullable Object> arguments = components.iterator();
+        for (Part part : parts.values()) {
+            Object argument = arguments.next();
+            Object stored =
+                    part.shape() instanceof ContainerShape ? part.field().read(restored) : null;
+            if (argument != null && stored != null && stored != argument) {
+                restore.replaced(argument, stored);
+            }
+        }
+        return restored;
+    }
+
+    /** A constructor may sort its argument before it makes an immutable copy, and then needs a mutable one. */
+    private Object construct(List<@Nullable Object> components) {
+        try {
+            return creator.apply(components.toArray());
+        } catch (IllegalArgumentException e) {
+            return creator.apply(components.stream().map(Containers::mutable).toArray());
+        }
+    }
+
+    private Object restoreObject(@Nullable Object initial, Restore restore, FieldSetter fields) throws IOException {
+        Object reused = isReusable(initial) ? restore.claim(Objects.requireNonNull(initial)) : null;
         if (reused != null) {
-            setFields(reused, in);
+            fields.setAll(reused);
             return reused;
         }
-        int firstDeferred = in.deferredCount();
+        int firstDeferred = restore.deferredCount();
         Object instance = creator.apply(new Object[0]);
-        setFields(instance, in);
-        in.fillDeferredFrom(firstDeferred);
+        fields.setAll(instance);
+        restore.fillDeferredFrom(firstDeferred);
         return instance;
     }
 
@@ -190,17 +250,17 @@ final class ObjectShape implements Shape {
     }
 
     /** Returns a new instance's initial value, unless all instances share it, so that it must not be filled. */
-    private @Nullable Object ownValueOf(Part part, @Nullable Object instance, GraphReader in) {
-        if (instance == null || empty == null) {
+    private @Nullable Object ownValueOf(Part part, @Nullable Object instance, Restore restore) {
+        if (instance == null || empty == null || !part.shape().hasIdentity()) {
             return null;
         }
         Object value = part.field().read(instance);
-        Object twin = part.field().read(in.twins.getOrDefault(instance, empty));
+        Object twin = part.field().read(restore.twins.getOrDefault(instance, empty));
         if (value == null || twin == null || value == twin) {
             return null;
         }
         if (part.shape() instanceof ObjectShape) {
-            in.twins.put(value, twin);
+            restore.twins.put(value, twin);
         }
         return value;
     }

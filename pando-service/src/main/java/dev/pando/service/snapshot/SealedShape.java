@@ -42,15 +42,25 @@ final class SealedShape implements Shape {
     }
 
     @Override
-    public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
-        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
-        String name = names.get(type);
-        if (name == null) {
-            throw out.cannotHold("holds a " + type.getName() + ", which is not a case of its sealed type.");
+    public Object copy(Object value, @Nullable Object initial, TrialRestore trial) throws IOException {
+        Shape shape = cases.get(nameOf(value));
+        if (shape == null) {
+            throw trial.cannotHold(
+                    "holds a " + value.getClass().getName() + ", which is not a case of its sealed type.");
         }
+        return Objects.requireNonNull(trial.copy(shape, value, null));
+    }
+
+    private @Nullable String nameOf(Object value) {
+        return names.get(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+    }
+
+    @Override
+    public void write(Object value, GraphWriter out) throws IOException {
+        String name = nameOf(value);
         out.json.writeStartArray();
         out.json.writeString(name);
-        out.write(Objects.requireNonNull(cases.get(name)), value, null);
+        out.write(Objects.requireNonNull(cases.get(name)), value);
         out.json.writeEndArray();
     }
 

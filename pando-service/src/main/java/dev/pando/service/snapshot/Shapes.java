@@ -1,6 +1,5 @@
 package dev.pando.service.snapshot;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -12,25 +11,18 @@ import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
-import java.util.Date;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link Shape} of a state's class and of everything that it can refer to. Not thread-safe. */
 final class Shapes {
-    /** The JDK's mutable classes that Jackson writes whole. */
-    private static final Set<Class<?>> HOLDERS =
-            Set.of(AtomicBoolean.class, AtomicInteger.class, AtomicLong.class, Date.class, StringBuilder.class);
-
     /** A field whose type has changed must fail the restore instead of losing a part of its value. */
     private final ObjectMapper mapper = JsonType.newMapper().disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
 
@@ -41,6 +33,17 @@ final class Shapes {
             throw new IllegalArgumentException("Keep it in a field of a class of your own.");
         }
         return ofObject(mapper.constructType(state), factory);
+    }
+
+    /** Returns the application's classes and sealed types that have a shape. */
+    Set<Class<?>> applicationClasses() {
+        Set<Class<?>> classes = new HashSet<>();
+        known.forEach((type, shape) -> {
+            if (shape instanceof ObjectShape || shape instanceof SealedShape) {
+                classes.add(type.getRawClass());
+            }
+        });
+        return classes;
     }
 
     Shape ofField(Property field) {
@@ -66,11 +69,8 @@ final class Shapes {
             return new OptionalNumber(JsonType.of(type, mapper));
         } else if (raw == Locale.class) {
             return new LocaleParts(of(mapper.constructType(String.class)));
-        } else if (Types.isScalar(raw)) {
-            return new Whole(JsonType.of(type, mapper), /* hasIdentity= */ false);
-        } else if (HOLDERS.contains(raw)
-                || (raw.isArray() && raw.getComponentType().isPrimitive())) {
-            return new Whole(JsonType.of(type, mapper), /* hasIdentity= */ true);
+        } else if (Types.isScalar(raw) || Values.isHolder(raw) || Values.isPrimitiveArray(raw)) {
+            return new WholeShape(raw, JsonType.of(type, mapper));
         } else if (raw.isArray()) {
             return new ObjectArray(raw.getComponentType(), of(type.getContentType()));
         } else if (raw == Optional.class) {
@@ -104,33 +104,10 @@ final class Shapes {
         return shape;
     }
 
-    /** A value that Jackson writes. */
-    private record Whole(JsonType type, boolean hasIdentity) implements Shape {
-        @Override
-        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
-            if (value instanceof String text) { // the commonest values need no serializer
-                out.json.writeString(text);
-            } else if (value instanceof Long || value instanceof Integer) {
-                out.json.writeNumber(((Number) value).longValue());
-            } else {
-                type.write(value, out.json);
-            }
-        }
-
-        @Override
-        public @Nullable Object read(@Nullable Object initial, GraphReader in) throws IOException {
-            try {
-                return type.read(in.json);
-            } catch (JsonProcessingException e) {
-                throw in.mismatch(e.getOriginalMessage());
-            }
-        }
-    }
-
     /** A locale as {@code [TAG]}, or as its three parts if it has no exact tag. Jackson's text can lose a part. */
     private record LocaleParts(Shape text) implements Shape {
         @Override
-        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+        public void write(Object value, GraphWriter out) throws IOException {
             Locale locale = (Locale) value;
             String tag = locale.toLanguageTag();
             String[] parts = Locale.forLanguageTag(tag).equals(locale)
@@ -153,7 +130,7 @@ final class Shapes {
     /** An {@code OptionalInt} or the like, in an array because Jackson writes an empty one as null. */
     private record OptionalNumber(JsonType type) implements Shape {
         @Override
-        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+        public void write(Object value, GraphWriter out) throws IOException {
             out.json.writeStartArray();
             type.write(value, out.json);
             out.json.writeEndArray();
@@ -172,9 +149,16 @@ final class Shapes {
     /** An {@code Optional}, as an array of its value or of null. */
     private record OptionalValue(Shape content) implements Shape {
         @Override
-        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+        public Object copy(Object value, @Nullable Object initial, TrialRestore trial) throws IOException {
+            Object present = ((Optional<?>) value).orElse(null);
+            Object copy = trial.copy(content, present, null);
+            return copy == present ? value : Optional.ofNullable(copy);
+        }
+
+        @Override
+        public void write(Object value, GraphWriter out) throws IOException {
             out.json.writeStartArray();
-            out.write(content, ((Optional<?>) value).orElse(null), null);
+            out.write(content, ((Optional<?>) value).orElse(null));
             out.json.writeEndArray();
         }
 
@@ -195,10 +179,20 @@ final class Shapes {
         }
 
         @Override
-        public void write(Object value, @Nullable Object initial, GraphWriter out) throws IOException {
+        public Object copy(Object value, @Nullable Object initial, TrialRestore trial) throws IOException {
+            Object[] items = (Object[]) value;
+            Object copy = Array.newInstance(component, items.length);
+            for (int i = 0; i < items.length; i++) {
+                Array.set(copy, i, trial.copy(element, items[i], null));
+            }
+            return copy;
+        }
+
+        @Override
+        public void write(Object value, GraphWriter out) throws IOException {
             out.json.writeStartArray();
             for (Object item : (Object[]) value) {
-                out.write(element, item, null);
+                out.write(element, item);
             }
             out.json.writeEndArray();
         }

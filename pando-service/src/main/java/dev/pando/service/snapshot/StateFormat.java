@@ -8,6 +8,9 @@ import java.util.function.Supplier;
 
 /** Writes and reads the state as the last part of a snapshot. Thread-safe. */
 public interface StateFormat<S> {
+    /** Called before a state machine applies its first command. */
+    default void prepare() {}
+
     void write(S state, OutputStream out) throws IOException;
 
     S read(InputStream in) throws IOException;

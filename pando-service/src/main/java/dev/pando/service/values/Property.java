@@ -8,6 +8,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,10 +42,23 @@ public record Property(String name, JavaType type, Field field) {
         return List.copyOf(all.values());
     }
 
+    /** Like {@link #allOf}, with the fields that the compiler has generated, and without those that are inaccessible. */
+    public static List<Property> readableOf(Class<?> type) {
+        List<Property> all = new ArrayList<>();
+        for (Class<?> level = type; level != null && !Types.isOfJdk(level); level = level.getSuperclass()) {
+            JavaType owner = TypeFactory.defaultInstance().constructType(level);
+            instanceFieldsOf(level).filter(Field::trySetAccessible).forEach(field -> all.add(of(field, owner)));
+        }
+        return List.copyOf(all);
+    }
+
+    private static Stream<Field> instanceFieldsOf(Class<?> type) {
+        return Stream.of(type.getDeclaredFields())
+                .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
+    }
+
     private static List<Field> fieldsOf(Class<?> type) {
-        Stream<Field> fields = Stream.of(type.getDeclaredFields())
-                .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-                .filter(field -> !field.isSynthetic());
+        Stream<Field> fields = instanceFieldsOf(type).filter(field -> !field.isSynthetic());
         if (!type.isRecord()) {
             return fields.toList();
         }
@@ -102,6 +116,7 @@ public record Property(String name, JavaType type, Field field) {
 
     @Override
     public String toString() {
-        return field.getDeclaringClass().getSimpleName() + "." + field.getName();
+        Class<?> owner = field.getDeclaringClass();
+        return (owner.isAnonymousClass() ? owner.getName() : owner.getSimpleName()) + "." + field.getName();
     }
 }

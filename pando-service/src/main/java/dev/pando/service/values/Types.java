@@ -3,18 +3,27 @@ package dev.pando.service.values;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.time.Clock;
+import java.util.Collection;
 import java.util.Currency;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Classifies the application's types. */
 public final class Types {
@@ -59,6 +68,32 @@ public final class Types {
                         || type.getPackageName().equals("java.time"));
     }
 
+    /**
+     * Returns the instance of a class that is built like a Kotlin {@code object}, or null for any other class. Such a
+     * class declares only private constructors and static fields, and {@code INSTANCE} is its one field of its own type.
+     */
+    public static @Nullable Object singletonOf(Class<?> type) {
+        if (isOfJdk(type) || type.isEnum()) {
+            return null;
+        }
+        List<Field> fields = List.of(type.getDeclaredFields());
+        List<Field> instances =
+                fields.stream().filter(field -> field.getType() == type).toList();
+        boolean isSingleton = instances.size() == 1
+                && instances.get(0).getName().equals("INSTANCE")
+                && fields.stream().allMatch(field -> Modifier.isStatic(field.getModifiers()))
+                && Stream.of(type.getDeclaredConstructors()).allMatch(one -> Modifier.isPrivate(one.getModifiers()));
+        if (!isSingleton) {
+            return null;
+        }
+        try {
+            instances.get(0).trySetAccessible();
+            return instances.get(0).get(null);
+        } catch (IllegalAccessException e) {
+            return null;
+        }
+    }
+
     /** Returns whether a type consists only of scalars, in records and sealed interfaces. */
     static boolean isImmutable(JavaType type) {
         return partsOf(type).stream()
@@ -70,6 +105,37 @@ public final class Types {
         Set<Class<?>> parts = new LinkedHashSet<>();
         collect(type, parts);
         return parts;
+    }
+
+    /** Like {@link #partsOf}, and also follows the fields of the application's other classes. */
+    static Set<Class<?>> partsWithFieldsOf(JavaType type) {
+        Set<Class<?>> parts = partsOf(type);
+        int known = 0;
+        while (known < parts.size()) {
+            List<Class<?>> added = parts.stream().skip(known).toList();
+            known = parts.size();
+            added.stream()
+                    .filter(part -> !isScalar(part) && !part.isRecord())
+                    .flatMap(part -> Property.readableOf(part).stream())
+                    .forEach(field -> collect(field.type(), parts));
+        }
+        return parts;
+    }
+
+    /** Returns whether a value of this declared class may have parts that {@link #partsWithFieldsOf} cannot find. */
+    static boolean isOpen(Class<?> type) {
+        boolean isAbstract = Modifier.isAbstract(type.getModifiers()) && !type.isArray() && !type.isEnum();
+        return type == Object.class || (isAbstract && !type.isSealed() && !isOfJdk(type));
+    }
+
+    /** Returns whether a type consists only of scalars, in records, arrays, optionals, lists, sets and maps. */
+    static boolean isPlainData(JavaType type) {
+        Set<Class<?>> containers = Set.of(Optional.class, Collection.class, List.class, Set.class, Map.class);
+        return partsOf(type).stream()
+                .allMatch(part -> (isScalar(part) && part != Clock.class)
+                        || part.isRecord()
+                        || part.isArray()
+                        || containers.contains(part));
     }
 
     private static void collect(JavaType type, Set<Class<?>> parts) {

@@ -1,8 +1,9 @@
 package dev.pando.service.snapshot;
 
+import static dev.pando.service.snapshot.Snapshots.assertUnwritable;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -18,7 +19,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -89,14 +89,12 @@ final class SnapshotGraphTest {
     }
 
     @Test
-    void recordThatRejectsItsChangedComponentsFailsTheRestore() throws IOException {
+    void recordThatRejectsItsChangedComponentsFailsTheSnapshot() {
         Ranking ranking = new Ranking();
         ranking.add("ann", 1);
         Season season = new Season(ranking);
         ranking.players.clear();
-        byte[] snapshot = Snapshots.after(League::new, state -> state.season = season);
-        assertThatThrownBy(() -> Snapshots.read(League::new, snapshot))
-                .hasMessageContainingAll("Season", "needs a player");
+        assertUnwritable(League::new, state -> state.season = season, "League.season", "needs a player");
     }
 
     static final class Recent {
@@ -174,12 +172,6 @@ final class SnapshotGraphTest {
         assertUnwritable(Bags::new, state -> state.all.add(new TreeMap<String, Long>().keySet()), "Bags.all holds");
     }
 
-    private static <S> void assertUnwritable(Supplier<S> factory, Consumer<S> change, String reason) {
-        assertThatIOException()
-                .isThrownBy(() -> Snapshots.after(factory, change))
-                .withMessageContaining(reason);
-    }
-
     static final class Game {
         final Ranking ranking = new Ranking();
         final Set<String> finalists = new TreeSet<>(Comparator.comparing(ranking::scoreOf));
@@ -196,12 +188,21 @@ final class SnapshotGraphTest {
     }
 
     @Test
-    void restoreFailsInsteadOfLosingElements() throws IOException {
-        byte[] snapshot = Snapshots.after(Ranking::new, state -> {
-            state.add("ann", 1);
-            state.add("bob", 2);
-            state.scores.clear();
-        });
+    void snapshotFailsInsteadOfLosingElements() {
+        assertUnwritable(
+                Ranking::new,
+                state -> {
+                    state.add("ann", 1);
+                    state.add("bob", 2);
+                    state.scores.clear();
+                },
+                "Ranking.players",
+                "1 of its 2");
+    }
+
+    @Test
+    void restoreFailsInsteadOfLosingElements() {
+        byte[] snapshot = "[0,{\"players\":[1,[\"initial\",\"ann\",\"bob\"]]}]".getBytes(UTF_8);
         assertThatIOException()
                 .isThrownBy(() -> Snapshots.read(Ranking::new, snapshot))
                 .withMessageContaining("1 of its 2");

@@ -1,5 +1,7 @@
 package dev.pando.service.snapshot;
 
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,12 +24,20 @@ final class Snapshots {
 
     /** Returns the snapshot of a new state after a change. */
     static <S> byte[] after(Supplier<S> factory, Consumer<S> change) throws IOException {
+        StateFormat<S> format = StateFormat.ofFields(factory);
+        format.prepare();
         S state = factory.get();
         change.accept(state);
-        return write(factory, state);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        format.write(state, out);
+        return out.toByteArray();
     }
 
     static <S> S restoredAfter(Supplier<S> factory, Consumer<S> change) throws IOException {
         return read(factory, after(factory, change));
+    }
+
+    static <S> void assertUnwritable(Supplier<S> factory, Consumer<S> change, String... reasons) {
+        assertThatIOException().isThrownBy(() -> after(factory, change)).withMessageContainingAll(reasons);
     }
 }
