@@ -56,6 +56,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.loop to
             dev.pando.testkit;
+    exports dev.pando.internal.service to
+            dev.pando.service;
     exports dev.pando.host.mux to
             dev.pando.testkit;
     exports dev.pando.runtime.bootstrap to

@@ -1,14 +1,15 @@
 package dev.pando.service;
 
 import dev.pando.AccessRole;
-import dev.pando.Codec;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.service.keys.RequestKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /** Encodes a service's commands as {@link Frames}, and states their versions and roles. Thread-safe. */
-record CommandCodec(Declarations declarations) implements Codec<Command<?>> {
+record CommandCodec(Declarations declarations) implements LevelAwareCodec<Command<?>> {
     /** A command with its caller's request key. */
     record Keyed(RequestKey key, Command<?> command) implements Command<Object> {}
 
@@ -32,11 +33,16 @@ record CommandCodec(Declarations declarations) implements Codec<Command<?>> {
 
     @Override
     public Command<?> decode(ByteBuffer bytes) {
+        return decode(bytes, ProtocolLevel.HIGHEST);
+    }
+
+    @Override
+    public Command<?> decode(ByteBuffer bytes, int protocolLevel) {
         try {
             boolean hasKey = Frames.readForm(bytes, Frames.KEYED);
             RequestType type = declarations.request(Frames.readName(bytes), Command.class);
             RequestKey key = hasKey ? RequestKey.decode(bytes) : null;
-            Command<?> command = (Command<?>) type.decode(bytes);
+            Command<?> command = (Command<?>) type.decode(bytes, protocolLevel);
             return key == null ? command : new Keyed(key, command);
         } catch (BufferUnderflowException e) {
             throw Frames.malformed();

@@ -23,7 +23,22 @@ final class ErrorType implements Declarations.Declared {
     /** Creates an instance of the class from a message. */
     private final Constructor<?> constructor;
 
-    private record Part(Property property, JsonType json) {}
+    private record Part(Property property, JsonType json) {
+        @Nullable Object copyFrom(Throwable error) {
+            Object value = property.read(error);
+            try {
+                return json.copy(value);
+            } catch (IllegalArgumentException e) {
+                if (!JsonType.isLostOrder(e)) {
+                    throw e;
+                }
+                return new Uncopied(value, e);
+            }
+        }
+    }
+
+    /** A field that can be encoded, but not decoded. It fails only the call that receives the error. */
+    record Uncopied(@Nullable Object value, IllegalArgumentException reason) {}
 
     ErrorType(String name, Class<? extends RuntimeException> type, ObjectMapper mapper) {
         if (Types.isOfJdk(type) || RaftException.class.isAssignableFrom(type)) {
@@ -69,8 +84,7 @@ final class ErrorType implements Declarations.Declared {
     /** Copies the fields, because they may refer to the state. */
     Outcome.Failure toOutcome(Throwable error) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        parts.forEach((field, part) ->
-                fields.put(field, part.json().copy(part.property().read(error))));
+        parts.forEach((field, part) -> fields.put(field, part.copyFrom(error)));
         return new Outcome.Failure(name, fields, error.getMessage());
     }
 
@@ -78,6 +92,9 @@ final class ErrorType implements Declarations.Declared {
         RuntimeException error = type.cast(Unchecked.call(() -> constructor.newInstance(failure.message())));
         parts.forEach((field, part) -> {
             Object value = failure.fields().get(field);
+            if (value instanceof Uncopied uncopied) {
+                throw MachineClient.undecodable(uncopied.reason());
+            }
             part.property().write(error, value == null ? part.property().absentValue() : value);
         });
         return error;

@@ -50,6 +50,10 @@ final class Frames {
         return new String(name, US_ASCII);
     }
 
+    static int headerOffset(byte[] frame) {
+        return 2 + Byte.toUnsignedInt(frame[1]);
+    }
+
     static IllegalArgumentException malformed() {
         return new IllegalArgumentException("The bytes are not a request of a service. Call it through Service.of().");
     }

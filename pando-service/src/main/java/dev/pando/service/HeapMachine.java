@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import dev.pando.CommandContext;
 import dev.pando.service.keys.HeapKeys;
+import dev.pando.service.keys.KeyBudget;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.snapshot.StateFormat;
 import java.io.DataInputStream;
@@ -17,13 +18,14 @@ final class HeapMachine<S> extends ServiceMachine<S, S> implements AutoCloseable
     private static final int FORMAT = 1;
 
     private final transient StateFormat<S> format;
-    private final transient HeapKeys keys = new HeapKeys();
+    private final transient HeapKeys keys = new HeapKeys(KeyBudget.OF_PROCESS);
     private S state;
 
     HeapMachine(Handlers<S, S> handlers, S state, StateFormat<S> format) {
         super(handlers);
         this.state = state;
         this.format = format;
+        format.prepare();
     }
 
     /** Rejects a factory like {@code () -> bean}, on whose state a replay would apply the commands a second time. */

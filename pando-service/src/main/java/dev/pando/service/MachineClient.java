@@ -86,7 +86,7 @@ final class MachineClient implements ServiceClient {
             return command;
         }
         String request = key.request();
-        long content = request == null ? Fingerprint.ofValue(type.body(), command) : Fingerprint.ofText(request);
+        long content = request == null ? type.body().fingerprint(command) : Fingerprint.ofText(request);
         long fingerprint = Fingerprint.combine(Fingerprint.ofText(type.name()), content);
         return new CommandCodec.Keyed(new RequestKey(key.id(), fingerprint, service.keyLimits()), command);
     }
@@ -188,7 +188,7 @@ final class MachineClient implements ServiceClient {
         }
     }
 
-    private static OutcomeUnknownException undecodable(IllegalArgumentException cause) {
+    static OutcomeUnknownException undecodable(IllegalArgumentException cause) {
         return new OutcomeUnknownException(
                 "The command was applied, but its result cannot be decoded. " + cause.getMessage(), cause);
     }

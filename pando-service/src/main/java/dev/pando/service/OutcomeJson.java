@@ -91,7 +91,9 @@ final class OutcomeJson {
         out.writeStartObject();
         for (String field : failure.fields().keySet()) {
             out.writeFieldName(field);
-            Objects.requireNonNull(error.typeOf(field)).write(failure.fields().get(field), out);
+            Object value = failure.fields().get(field);
+            Objects.requireNonNull(error.typeOf(field))
+                    .write(value instanceof ErrorType.Uncopied uncopied ? uncopied.value() : value, out);
         }
         out.writeEndObject();
     }

@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.Codec;
+import dev.pando.core.membership.ProtocolLevel;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -32,7 +33,7 @@ record QueryCodec(Declarations declarations) implements Codec<Query<?>> {
             boolean hasChecksum = Frames.readForm(bytes, Frames.CHANGED);
             RequestType type = declarations.request(Frames.readName(bytes), Query.class);
             long checksum = hasChecksum ? bytes.getLong() : 0;
-            Query<?> query = (Query<?>) type.decode(bytes);
+            Query<?> query = (Query<?>) type.decode(bytes, ProtocolLevel.HIGHEST);
             return hasChecksum ? new Changed(checksum, query) : query;
         } catch (BufferUnderflowException e) {
             throw Frames.malformed();

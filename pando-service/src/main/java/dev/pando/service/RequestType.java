@@ -3,8 +3,10 @@ package dev.pando.service;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.Nulls;
+import dev.pando.service.values.RequestJson;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 record RequestType(
         String name,
         Class<?> type,
-        JsonType body,
+        RequestJson body,
         JsonType result,
         @Nullable AccessRole role,
-        List<Feature> features) implements Declarations.Declared {
+        List<Feature> features)
+        implements Declarations.Declared {
 
     /** What a version has added to a command, which may be the command itself. */
     record Feature(int version, Predicate<Object> isUsedBy) {}
@@ -37,8 +40,7 @@ record RequestType(
             throw new IllegalArgumentException(
                     "State the type of its result, as in " + kind.getSimpleName() + "<String>.");
         }
-        return new RequestType(
-                name, type, JsonType.ofRequest(type, mapper), JsonType.of(result, mapper), null, List.of());
+        return new RequestType(name, type, new RequestJson(type, mapper), JsonType.of(result, mapper), null, List.of());
     }
 
     RequestType withRole(AccessRole required) {
@@ -68,11 +70,11 @@ record RequestType(
         return required;
     }
 
-    /** Decodes the rest of a buffer as a request of this type. */
-    Object decode(ByteBuffer bytes) {
+    /** Decodes the rest of a buffer as a request of this type, as all members do at a protocol level. */
+    Object decode(ByteBuffer bytes, int protocolLevel) {
         byte[] json = new byte[bytes.remaining()];
         bytes.get(json);
-        Object request = body.decode(json);
+        Object request = body.decode(json, protocolLevel >= FeatureLevel.SERVICE_OUTCOMES);
         if (request == null) {
             throw Frames.malformed();
         }

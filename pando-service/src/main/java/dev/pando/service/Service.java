@@ -12,6 +12,7 @@ import dev.pando.PandoClient;
 import dev.pando.QueryType;
 import dev.pando.QuotaExceededException;
 import dev.pando.RaftOptions;
+import dev.pando.service.keys.KeyBudget;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.snapshot.StateFormat;
 import dev.pando.service.values.JacksonVersion;
@@ -22,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declares the commands, queries and errors of a replicated service. The members and their callers share one
@@ -50,19 +52,18 @@ import java.util.function.Supplier;
  */
 public final class Service {
     private static final String KIND = "service";
-    private static final KeyLimits DEFAULT_KEY_LIMITS = KeyLimits.of(Duration.ofHours(1), 1_000_000);
 
     private final Declarations declarations;
-    private final KeyLimits keyLimits;
+    private final @Nullable KeyLimits statedKeyLimits;
     private final OptionalInt statedVersion;
     private final MachineType<Command<?>, Outcome> type;
     private final QueryType<Query<?>, EncodedOutcome> queries;
 
-    private Service(Declarations declarations, KeyLimits keyLimits, OptionalInt statedVersion) {
+    private Service(Declarations declarations, @Nullable KeyLimits statedKeyLimits, OptionalInt statedVersion) {
         Codec<Outcome> outcomes = OutcomeJson.codec(declarations);
         int version = statedVersion.orElse(declarations.highestVersion());
         this.declarations = declarations;
-        this.keyLimits = keyLimits;
+        this.statedKeyLimits = statedKeyLimits;
         this.statedVersion = statedVersion;
         this.type = new MachineType<>(declarations.service(), new CommandCodec(declarations), outcomes, KIND, version);
         this.queries = new QueryType<>(new QueryCodec(declarations), EncodedOutcome.codec(outcomes));
@@ -81,7 +82,7 @@ public final class Service {
     public static Service named(String name, ObjectMapper mapper) {
         Objects.requireNonNull(mapper, "mapper");
         JacksonVersion.check();
-        return new Service(new Declarations(name, mapper), DEFAULT_KEY_LIMITS, OptionalInt.empty());
+        return new Service(new Declarations(name, mapper), null, OptionalInt.empty());
     }
 
     public String name() {
@@ -128,7 +129,7 @@ public final class Service {
      * one that was passed to {@code since}, or 0. Raise it when you change what a handler does.
      */
     public Service version(int version) {
-        return new Service(declarations, keyLimits, OptionalInt.of(version));
+        return new Service(declarations, statedKeyLimits, OptionalInt.of(version));
     }
 
     /** Sets the role that a remote caller needs for a declared command, instead of {@link AccessRole#WRITE}. */
@@ -139,7 +140,8 @@ public final class Service {
 
     /**
      * Sets how long {@linkplain ServiceClient#withKey request keys} are kept, and how many. The defaults are an hour
-     * and a million. Each command carries its caller's values, so a release may change them without a new version.
+     * and a million, or on the heap as many keys as fit in a quarter of the leader's heap. Each command carries its
+     * caller's values, so a release may change them without a new version.
      *
      * <p>A key belongs to one service, and is kept for at least that time after its first use.
      *
@@ -151,14 +153,16 @@ public final class Service {
     }
 
     private Service with(Declarations changed) {
-        return new Service(changed, keyLimits, statedVersion);
+        return new Service(changed, statedKeyLimits, statedVersion);
     }
 
     /**
      * Starts an implementation whose state is an object on the heap. A snapshot holds all of its fields that are
      * neither static nor transient. {@code docs/reference/services.md} lists the types that they may have.
+     * A query must not change the state, constructors run again at each replay and snapshot, and a new enum constant in
+     * a command needs a {@linkplain #since version}.
      *
-     * @param factory returns a new, empty state at each call
+     * @param factory returns a new, empty state at each call. A member also calls it to verify each snapshot
      * @throws IllegalArgumentException if a snapshot cannot hold one of the fields
      */
     public <S> Handlers<S, S> onHeap(Supplier<S> factory) {
@@ -173,9 +177,10 @@ public final class Service {
     }
 
     private <S> Handlers<S, S> onHeapWith(Supplier<S> factory, StateFormat<S> format) {
-        return new Handlers<S, S>(
-                this,
-                (options, handlers) -> options.machine(type, () -> new HeapMachine<>(handlers, factory.get(), format)));
+        return new Handlers<S, S>(this, (options, handlers) -> {
+            Supplier<HeapMachine<S>> machines = () -> new HeapMachine<>(handlers, factory.get(), format);
+            return options.machine(type, new HeapFactory<>(machines, KeyBudget.OF_PROCESS, statedKeyLimits == null));
+        });
     }
 
     /**
@@ -231,7 +236,7 @@ public final class Service {
     }
 
     KeyLimits keyLimits() {
-        return keyLimits;
+        return Objects.requireNonNullElse(statedKeyLimits, KeyLimits.DEFAULT);
     }
 
     @Override

@@ -407,7 +407,8 @@ public final class FleetAgent implements Hosts {
             controller = null;
         } else if (local.group().filter(group -> group.member().equals(member)).isEmpty()) {
             MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos(), enrolment::whyIsolated);
-            local.setAttachment(new Attachment(member, group, new Reconciler(host, resources, group, this, async, screening)));
+            local.setAttachment(
+                    new Attachment(member, group, new Reconciler(host, resources, group, this, async, screening)));
             controller = null;
             Member.Subscription unused = member.onTerm(term -> wake());
         }

@@ -243,7 +243,8 @@ final class AppendAdmission {
             return null;
         }
         long next = session.lastSequence() + 1;
-        long first = node.propose(new Proposal(EntryKind.DATA, session.id(), next, machine, payloads));
+        List<byte[]> logged = validator.forLog(machine, payloads);
+        long first = node.propose(new Proposal(EntryKind.DATA, session.id(), next, machine, logged));
         if (first == 0) {
             return OVERLOADED;
         }

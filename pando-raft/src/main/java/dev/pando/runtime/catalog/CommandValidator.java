@@ -17,6 +17,7 @@ import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.Commands;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
@@ -259,7 +260,8 @@ public final class CommandValidator {
     }
 
     private static <C> @Nullable String checkCommand(MachineType<C, ?> type, byte[] payload, int level, int version) {
-        C command = type.commands().decode(ByteBuffer.wrap(payload).asReadOnlyBuffer());
+        C command =
+                LevelAwareCodec.decode(type.commands(), ByteBuffer.wrap(payload).asReadOnlyBuffer(), level);
         int requiredLevel = type.commands().requiredProtocolLevel(command);
         if (requiredLevel > level) {
             return Commands.levelTooLow(type.name(), requiredLevel, level);
@@ -294,6 +296,10 @@ public final class CommandValidator {
             required =
                     calls.call(type.name(), MachineCall.DECODE_COMMAND, () -> requiredLevel(type.commands(), payload));
         } catch (Exception | Error e) { // a codec may fail although it has just succeeded
+            return false;
+        }
+        // A codec that decodes by level can reject a payload that states no higher level.
+        if (required <= node.configuration().level()) {
             return false;
         }
         return levels.demand(required);
@@ -341,6 +347,11 @@ public final class CommandValidator {
 
     public HaltLimit haltLimit() {
         return haltLimit;
+    }
+
+    /** See {@link MachineRegistry#forLog}. */
+    public List<byte[]> forLog(int machine, List<byte[]> payloads) {
+        return registry.forLog(machine, payloads);
     }
 
     /** Records that the leader has appended checked payloads. */

@@ -6,6 +6,7 @@ import dev.pando.RegisteredMachine;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.service.CommandRewriter;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,10 +19,24 @@ public final class MachineRegistry {
     private final List<RegisteredMachine<?, ?>> machines;
 
     private final LongMap<MachineType<?, ?>> byId = new LongMap<>();
+    private final LongMap<CommandRewriter> rewriters = new LongMap<>();
 
     public MachineRegistry(List<RegisteredMachine<?, ?>> machines) {
         this.machines = List.copyOf(machines);
-        machines.forEach(spec -> byId.put(spec.type().id(), spec.type()));
+        for (RegisteredMachine<?, ?> spec : machines) {
+            byId.put(spec.type().id(), spec.type());
+            if (spec.factory() instanceof CommandRewriter rewriter) {
+                rewriters.put(spec.type().id(), rewriter);
+            }
+        }
+    }
+
+    /** Returns what a leader appends for a state machine's valid payloads. */
+    public List<byte[]> forLog(int machine, List<byte[]> payloads) {
+        CommandRewriter rewriter = rewriters.get(machine);
+        return rewriter == null
+                ? payloads
+                : payloads.stream().map(rewriter::forLog).toList();
     }
 
     /**

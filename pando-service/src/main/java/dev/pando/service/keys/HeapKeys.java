@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,24 +18,16 @@ public final class HeapKeys implements KeyTable {
     /** What a table may keep even if other tables have used the budget. */
     static final int RESERVED_BYTES = 256 << 10;
 
-    private static final AtomicLong FREE_IN_PROCESS =
-            new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
-
     private final Map<UUID, UsedKey> byId = new HashMap<>();
     private final PriorityQueue<UsedKey> withOutcome = new PriorityQueue<>(HeapKeys::compareExpiry);
     private final PriorityQueue<UsedKey> withoutOutcome = new PriorityQueue<>(HeapKeys::compareExpiry);
 
-    /** What is left of the shared budget; negative while it is exceeded. */
-    private final AtomicLong freeBytes;
+    private final KeyBudget budget;
 
     private long outcomeBytes;
 
-    public HeapKeys() {
-        this(FREE_IN_PROCESS);
-    }
-
-    HeapKeys(AtomicLong freeBytes) {
-        this.freeBytes = freeBytes;
+    public HeapKeys(KeyBudget budget) {
+        this.budget = budget;
     }
 
     private static int compareExpiry(UsedKey one, UsedKey other) {
@@ -56,8 +47,9 @@ public final class HeapKeys implements KeyTable {
 
     @Override
     public void add(UsedKey key) {
+        budget.tableResized(size(), size() + 1);
         insert(key);
-        while (freeBytes.get() < 0 && outcomeBytes > RESERVED_BYTES) {
+        while (budget.freeOutcomeBytes.get() < 0 && outcomeBytes > RESERVED_BYTES) {
             UsedKey oldest = removeFirst(withOutcome);
             insert(oldest.withoutOutcome());
         }
@@ -79,12 +71,13 @@ public final class HeapKeys implements KeyTable {
 
     private void account(long addedBytes) {
         outcomeBytes += addedBytes;
-        freeBytes.addAndGet(-addedBytes);
+        budget.freeOutcomeBytes.addAndGet(-addedBytes);
     }
 
     @Override
     public void expire(long nowMs) {
         for (int count = 0; count < MAX_EXPIRED_AT_ONCE && earliestExpiryMs() <= nowMs; count++) {
+            budget.tableResized(size(), size() - 1);
             removeFirst(queueOfEarliest());
         }
     }
@@ -108,6 +101,7 @@ public final class HeapKeys implements KeyTable {
 
     /** Removes all keys, and returns their share of the budget. */
     public void clear() {
+        budget.tableResized(size(), 0);
         byId.clear();
         withOutcome.clear();
         withoutOutcome.clear();

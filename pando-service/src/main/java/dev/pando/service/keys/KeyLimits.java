@@ -7,6 +7,8 @@ import java.time.Duration;
  * one result in different sizes, and must still accept the same commands.
  */
 public record KeyLimits(int seconds, int maxKeys) {
+    public static final KeyLimits DEFAULT = new KeyLimits(3_600, 1_000_000);
+
     private static final Duration LONGEST = Duration.ofDays(3_653);
 
     public KeyLimits {

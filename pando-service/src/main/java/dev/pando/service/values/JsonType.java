@@ -1,7 +1,6 @@
 package dev.pando.service.values;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -20,7 +19,6 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import dev.pando.json.JsonCodec;
 import java.io.IOException;
-import java.lang.reflect.Type;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +29,12 @@ public final class JsonType {
     private final ObjectMapper complete;
     private final ObjectWriter writer;
     private final ObjectReader reader;
+    private final ObjectReader reorderingReader;
     private final boolean isImmutable;
 
-    private JsonType(JavaType declared, ObjectMapper mapper, boolean isRequest) {
-        Type plain = PlainTypes.of(declared);
-        this.complete = JsonCodec.mapperFor(plain, mapper);
-        JavaType type = complete.constructType(plain);
+    private JsonType(JavaType declared, ObjectMapper complete, boolean isRequest) {
+        this.complete = complete;
+        JavaType type = complete.constructType(PlainTypes.of(declared));
         ObjectReader partial = complete.readerFor(type).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         this.name = type.toCanonical();
         this.writer = complete.writerFor(type).without(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
@@ -45,6 +43,7 @@ public final class JsonType {
                         DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                         DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 : partial.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        this.reorderingReader = reader.withAttribute(ExactDecoding.MAY_REORDER, true);
         this.isImmutable = Types.isImmutable(type);
     }
 
@@ -86,28 +85,33 @@ public final class JsonType {
      * @throws IllegalArgumentException if the mapper cannot write or read a part of the type
      */
     public static JsonType of(JavaType type, ObjectMapper mapper) {
-        return new JsonType(type, mapper, /* isRequest= */ false);
+        return new JsonType(type, exact(type, mapper), /* isRequest= */ false);
     }
 
-    /**
-     * Returns the type of a command or query. Ignoring a part of a request would change its effect, so an unknown
-     * property is an error. A record omits its absent components, so that an old member accepts a request that does not
-     * use a new one.
-     */
-    public static JsonType ofRequest(Class<?> type, ObjectMapper mapper) {
-        JavaType request = mapper.constructType(type);
-        ObjectMapper own = mapper.copy();
-        JsonInclude.Value present =
-                JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS);
-        for (Class<?> part : Types.partsOf(request)) {
-            if (part.isRecord()) {
-                own.configOverride(part).setInclude(present);
-            } else if (Types.isOptionalNumber(part)) { // for Jackson, these can be empty but not absent
-                own.configOverride(part)
-                        .setIncludeAsProperty(present.withValueInclusion(JsonInclude.Include.NON_EMPTY));
-            }
+    /** Ignoring a part of a request would change its effect, so an unknown property is an error. */
+    static JsonType ofRequest(JavaType type, ObjectMapper complete) {
+        return new JsonType(type, complete, /* isRequest= */ true);
+    }
+
+    /** Returns a mapper with what the given one lacks for a type, such as times and sealed types. */
+    static ObjectMapper complete(JavaType type, ObjectMapper mapper) {
+        return JsonCodec.mapperFor(PlainTypes.of(type), mapper);
+    }
+
+    /** Returns a complete mapper that decodes a type's values as they were before they were encoded. */
+    static ObjectMapper exact(JavaType type, ObjectMapper mapper) {
+        ObjectMapper original = complete(type, mapper);
+        if (Types.isScalar(type.getRawClass())) {
+            return original;
         }
-        return new JsonType(request, own, /* isRequest= */ true);
+        ObjectMapper ofFields =
+                keepingOrder(mapper).registerModule(new FieldEncoding(original, /* addsFields= */ true));
+        return complete(type, ofFields).copy().registerModule(new ExactDecoding());
+    }
+
+    /** Returns a copy of a mapper that writes each map in the map's own order. */
+    static ObjectMapper keepingOrder(ObjectMapper mapper) {
+        return mapper.copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
     }
 
     public byte[] encode(@Nullable Object value) {
@@ -123,8 +127,33 @@ public final class JsonType {
     }
 
     public @Nullable Object decode(byte[] json) {
+        return decode(reader, json);
+    }
+
+    /** Like {@link #decode}, but gives a sorted collection its natural order, whatever order the JSON has. */
+    @Nullable Object decodeInAnyOrder(byte[] json) {
+        return decode(reorderingReader, json);
+    }
+
+    /** @throws IllegalArgumentException if decoding would change the order of a sorted collection */
+    void requireOrderIsKept(byte[] json) {
         try {
-            return reader.readValue(json);
+            reader.readValue(json);
+        } catch (ExactDecoding.LostOrderException e) {
+            throw encodingFailed(e);
+        } catch (IOException e) {
+            // The member that decodes the JSON reports any other problem.
+        }
+    }
+
+    /** Returns whether a method of this class has failed because a sorted collection would lose its order. */
+    public static boolean isLostOrder(IllegalArgumentException failure) {
+        return failure.getCause() instanceof ExactDecoding.LostOrderException;
+    }
+
+    private @Nullable Object decode(ObjectReader chosen, byte[] json) {
+        try {
+            return chosen.readValue(json);
         } catch (UnrecognizedPropertyException e) {
             throw new IllegalArgumentException(
                     e.getReferringClass().getName() + " has no component '" + e.getPropertyName() + "' on this member."

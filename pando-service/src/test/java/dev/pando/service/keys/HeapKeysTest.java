@@ -12,14 +12,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tables of a process share a budget for their outcomes. */
+/** The tables of a process share a budget for their keys and outcomes. */
 final class HeapKeysTest {
     private static final int OUTCOME_BYTES = HeapKeys.RESERVED_BYTES;
 
-    private final AtomicLong freeBytes = new AtomicLong(2L * OUTCOME_BYTES);
+    private final KeyBudget budget = new KeyBudget(8L * OUTCOME_BYTES);
+    private final AtomicLong freeBytes = budget.freeOutcomeBytes;
 
     private HeapKeys tableOfThree() {
-        HeapKeys keys = new HeapKeys(freeBytes);
+        HeapKeys keys = new HeapKeys(budget);
         for (int id = 0; id < 3; id++) {
             keys.add(new UsedKey(new UUID(0, id), 0, id, new byte[OUTCOME_BYTES]));
         }
@@ -54,5 +55,21 @@ final class HeapKeysTest {
         keys.read(new DataInputStream(new ByteArrayInputStream(out.toByteArray())));
         assertThat(keptOutcomes(keys)).containsExactly(false, true, true);
         assertThat(freeBytes).hasValue(0);
+    }
+
+    @Test
+    void tablesGetEqualPartsOnlyWhileTheKeysFillTheirShare() {
+        HeapKeys small = tableOfThree();
+        HeapKeys large = new HeapKeys(budget);
+        for (int id = 0; large.size() < budget.maxKeysOfTable(); id++) {
+            large.add(new UsedKey(new UUID(0, id), 0, id, new byte[0]));
+        }
+        assertThat(large.size()).isEqualTo(4_093);
+        assertThat(budget.maxKeysOfTable()).isEqualTo(2_048);
+        large.expire(0);
+        assertThat(budget.maxKeysOfTable()).isEqualTo(4_096);
+        small.clear();
+        tableOfThree().add(new UsedKey(new UUID(1, 0), 0, 0, new byte[0]));
+        assertThat(budget.maxKeysOfTable()).isEqualTo(2_048);
     }
 }

@@ -29,7 +29,7 @@ final class FingerprintTest {
     record Scalars(UUID id, byte[] bytes, double ratio) {}
 
     private static long of(Object command) {
-        return Fingerprint.ofValue(JsonType.ofRequest(command.getClass(), JsonType.newMapper()), command);
+        return new RequestJson(command.getClass(), JsonType.newMapper()).fingerprint(command);
     }
 
     private static <T> Set<T> ordered(T first, T second) {

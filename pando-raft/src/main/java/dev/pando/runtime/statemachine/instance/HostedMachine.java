@@ -23,6 +23,7 @@ import dev.pando.internal.evolution.MigrationProgress;
 import dev.pando.internal.evolution.MigrationRecord;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
+import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
@@ -312,8 +313,8 @@ public final class HostedMachine<C, R> {
     }
 
     private CommandOutcome<R> decodeAndApply(long index, LogEntry first, ByteBuffer payload, CatalogHistory catalogs) {
-        C command = type.commands().decode(payload);
         context.moveTo(index, first, catalogs);
+        C command = LevelAwareCodec.decode(type.commands(), payload, context.protocolLevel());
         handleDeadline();
         calls.moveTo(MachineCall.APPLY);
         CommandOutcome<R> outcome;

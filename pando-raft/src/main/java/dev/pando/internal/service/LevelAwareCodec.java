@@ -1,0 +1,13 @@
+package dev.pando.internal.service;
+
+import dev.pando.Codec;
+import java.nio.ByteBuffer;
+
+/** A codec that decodes a command as the oldest release at a protocol level does, so that all members agree on it. */
+public interface LevelAwareCodec<T> extends Codec<T> {
+    T decode(ByteBuffer bytes, int protocolLevel);
+
+    static <T> T decode(Codec<T> codec, ByteBuffer bytes, int protocolLevel) {
+        return codec instanceof LevelAwareCodec<T> aware ? aware.decode(bytes, protocolLevel) : codec.decode(bytes);
+    }
+}

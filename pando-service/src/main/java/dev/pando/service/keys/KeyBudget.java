@@ -1,0 +1,40 @@
+package dev.pando.service.keys;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The shares of the heap for the request keys of all services in a process, and for their outcomes. Thread-safe. */
+public final class KeyBudget {
+    /** What a key takes on the heap without its outcome. */
+    private static final int KEY_BYTES = 128;
+
+    public static final KeyBudget OF_PROCESS =
+            new KeyBudget(Runtime.getRuntime().maxMemory());
+
+    /** What is left for outcomes; negative while their share is exceeded. */
+    final AtomicLong freeOutcomeBytes;
+
+    private final long maxKeys;
+    private final AtomicLong keys = new AtomicLong();
+
+    /** The number of tables that hold a key. */
+    private final AtomicInteger tables = new AtomicInteger();
+
+    public KeyBudget(long heapBytes) {
+        this.freeOutcomeBytes = new AtomicLong(heapBytes / 4);
+        this.maxKeys = heapBytes / 4 / KEY_BYTES;
+    }
+
+    void tableResized(int oldSize, int newSize) {
+        keys.addAndGet(newSize - oldSize);
+        if (oldSize == 0 || newSize == 0) {
+            tables.addAndGet(Integer.signum(newSize) - Integer.signum(oldSize));
+        }
+    }
+
+    /** Returns how many keys a table may have. Once the share is used up, only tables below an equal part may grow. */
+    public int maxKeysOfTable() {
+        long limit = keys.get() < maxKeys ? maxKeys : maxKeys / Math.max(1, tables.get());
+        return (int) Math.max(1, Math.min(limit, Integer.MAX_VALUE));
+    }
+}

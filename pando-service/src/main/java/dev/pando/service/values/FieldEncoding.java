@@ -1,0 +1,198 @@
+package dev.pando.service.values;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerBuilder;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import java.lang.reflect.Field;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes an application's mapper encode a class's data, as the default mapper does. A getter that only computes a value
+ * is left out, and a private field that the mapper would lose is added. Every property that the mapper can both write
+ * and read stays as it is, so the JSON in existing logs keeps its meaning.
+ */
+@SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
+final class FieldEncoding extends SimpleModule {
+    private final ObjectMapper original;
+    private final boolean addsFields;
+    private final Map<Class<?>, Changes> byClass = new ConcurrentHashMap<>();
+
+    private record Changes(Set<String> computed, Set<Field> lost) {
+        static final Changes NONE = new Changes(Set.of(), Set.of());
+    }
+
+    /** @param addsFields false to write only properties that the original mapper can read */
+    FieldEncoding(ObjectMapper original, boolean addsFields) {
+        super("pando-field-encoding");
+        this.original = original;
+        this.addsFields = addsFields;
+        setSerializerModifier(new BeanSerializerModifier() {
+            @Override
+            public List<BeanPropertyWriter> changeProperties(
+                    SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> properties) {
+                Set<String> computed = changesOf(bean.getBeanClass()).computed();
+                properties.removeIf(property -> computed.contains(property.getName()));
+                return properties;
+            }
+
+            @Override
+            public BeanSerializerBuilder updateBuilder(
+                    SerializationConfig config, BeanDescription bean, BeanSerializerBuilder builder) {
+                boolean isEmptied = !builder.hasProperties() && changes(bean.getBeanClass());
+                return isEmptied && builder.getAnyGetter() == null ? new EmptyObject(builder) : builder;
+            }
+        });
+    }
+
+    /** Writes a class that had only computed properties, which Jackson would otherwise reject. */
+    private static final class EmptyObject extends BeanSerializerBuilder {
+        EmptyObject(BeanSerializerBuilder builder) {
+            super(builder);
+        }
+
+        @Override
+        public JsonSerializer<?> build() {
+            return createDummy();
+        }
+    }
+
+    @Override
+    public void setupModule(SetupContext context) {
+        super.setupModule(context);
+        context.appendAnnotationIntrospector(new NopAnnotationIntrospector() {
+            @Override
+            public @Nullable PropertyName findNameForSerialization(Annotated member) {
+                boolean isAdded = addsFields && member instanceof AnnotatedField field && isLost(field);
+                return isAdded ? PropertyName.USE_DEFAULT : null;
+            }
+
+            @Override
+            public @Nullable PropertyName findNameForDeserialization(Annotated member) {
+                return findNameForSerialization(member);
+            }
+        });
+    }
+
+    private boolean isLost(AnnotatedField field) {
+        return changesOf(field.getDeclaringClass()).lost().contains(field.getAnnotated());
+    }
+
+    /** Returns whether this module may change the JSON of a class's own properties. */
+    boolean changes(Class<?> type) {
+        return !changesOf(type).equals(Changes.NONE);
+    }
+
+    private Changes changesOf(Class<?> type) {
+        if (Types.isOfJdk(type) || type.isEnum() || type.isArray()) {
+            return Changes.NONE;
+        }
+        return byClass.computeIfAbsent(type, this::inspect);
+    }
+
+    private Changes inspect(Class<?> raw) {
+        JavaType type = original.constructType(raw);
+        BeanDeserializerBase reader = beanReaderOf(type);
+        if (reader == null) {
+            return Changes.NONE;
+        }
+        BeanDescription written = original.getSerializationConfig().introspect(type);
+        BeanDescription read = original.getDeserializationConfig().introspect(type);
+        if (read.findAnySetterAccessor() != null) {
+            return Changes.NONE;
+        }
+        List<Property> unwritten = unwrittenFieldsOf(written, read);
+        Predicate<Property> isSettable = field -> reader.findProperty(field.name()) != null;
+        boolean hasHiddenContainer = unwritten.stream()
+                .filter(isSettable.negate())
+                .anyMatch(field -> field.type().isContainerType());
+        JsonTypeInfo typeInfo = written.getClassAnnotations().get(JsonTypeInfo.class);
+        Set<String> computed = new HashSet<>();
+        boolean mayWriteAllFields = written.getClassAnnotations().has(JsonAutoDetect.class);
+        for (BeanPropertyDefinition property : written.findProperties()) {
+            boolean namesTheType = typeInfo != null && typeInfo.property().equals(property.getName());
+            if (property.hasField() || isComponent(raw, property) || namesTheType) {
+                continue;
+            }
+            SettableBeanProperty target = reader.findProperty(property.getName());
+            // Jackson fills a collection through its getter, which may return a field of another name.
+            boolean isRead = target instanceof SetterlessProperty ? hasHiddenContainer : target != null;
+            if (isRead) {
+                mayWriteAllFields |= property.couldSerialize();
+            } else if (!property.isExplicitlyIncluded()) {
+                computed.add(property.getName());
+            }
+        }
+        Predicate<Property> isLost =
+                mayWriteAllFields ? isSettable : isSettable.or(field -> Types.isPlainData(field.type()));
+        return new Changes(
+                computed, unwritten.stream().filter(isLost).map(Property::field).collect(Collectors.toSet()));
+    }
+
+    private static boolean isComponent(Class<?> type, BeanPropertyDefinition property) {
+        return type.isRecord()
+                && Stream.of(type.getRecordComponents())
+                        .anyMatch(part -> part.getName().equals(property.getInternalName()));
+    }
+
+    /** Returns null unless Jackson reads the type property by property, without code of the application's. */
+    private @Nullable BeanDeserializerBase beanReaderOf(JavaType type) {
+        DefaultDeserializationContext blueprint = (DefaultDeserializationContext) original.getDeserializationContext();
+        try {
+            JsonDeserializer<?> reader = blueprint
+                    .createDummyInstance(original.getDeserializationConfig())
+                    .findNonContextualValueDeserializer(type);
+            return reader instanceof BeanDeserializerBase bean
+                            && !bean.getValueInstantiator().canCreateUsingDelegate()
+                    ? bean
+                    : null;
+        } catch (JsonMappingException e) {
+            return null;
+        }
+    }
+
+    /** Returns the fields that are neither written nor declared as ignored. */
+    private static List<Property> unwrittenFieldsOf(BeanDescription written, BeanDescription read) {
+        if (written.getBeanClass().isRecord()) {
+            return List.of();
+        }
+        Set<String> covered = new HashSet<>();
+        for (BeanPropertyDefinition property : written.findProperties()) {
+            if (property.couldSerialize()) {
+                covered.add(property.hasField() ? property.getField().getName() : property.getInternalName());
+            }
+        }
+        read.findProperties(); // collects the ignored names
+        covered.addAll(read.getIgnoredPropertyNames());
+        return Property.readableOf(written.getBeanClass()).stream()
+                .filter(field -> !covered.contains(field.field().getName())
+                        && !field.name().contains("$"))
+                .toList();
+    }
+}

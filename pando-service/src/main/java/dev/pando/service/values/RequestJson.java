@@ -1,0 +1,90 @@
+package dev.pando.service.values;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.Arrays;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and reads a command or query as JSON. Thread-safe.
+ *
+ * <p>Release 0.5 uses the service's mapper as it is, without {@link FieldEncoding} and {@link ExactDecoding}. Its logs,
+ * members and request keys depend on that, so this class keeps that <i>original</i> form beside the exact one.
+ */
+public final class RequestJson {
+    private final JsonType exact;
+    private final JsonType original;
+
+    /** Leaves out computed properties, but adds no field; null if both forms have the same properties. */
+    private final @Nullable JsonType reduced;
+
+    private final boolean mayBeSorted;
+
+    /** @throws IllegalArgumentException if the mapper cannot write or read a part of the type */
+    public RequestJson(Class<?> request, ObjectMapper mapper) {
+        JavaType type = mapper.constructType(request);
+        ObjectMapper own = omittingAbsentComponents(type, mapper);
+        ObjectMapper complete = JsonType.complete(type, own);
+        FieldEncoding reduction = new FieldEncoding(complete, /* addsFields= */ false);
+        Set<Class<?>> parts = Types.partsWithFieldsOf(type);
+        boolean hasUnknownParts = parts.stream().anyMatch(Types::isOpen);
+        boolean mayDiffer = hasUnknownParts || parts.stream().anyMatch(reduction::changes);
+        this.exact = JsonType.ofRequest(type, JsonType.exact(type, own));
+        this.original = JsonType.ofRequest(type, complete);
+        this.reduced = mayDiffer
+                ? JsonType.ofRequest(type, JsonType.keepingOrder(complete).registerModule(reduction))
+                : null;
+        this.mayBeSorted = hasUnknownParts || parts.stream().anyMatch(ExactDecoding::isSorted);
+    }
+
+    /** A record omits its absent components, so that an old member accepts a request that does not use a new one. */
+    private static ObjectMapper omittingAbsentComponents(JavaType request, ObjectMapper mapper) {
+        ObjectMapper own = mapper.copy();
+        JsonInclude.Value present =
+                JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS);
+        for (Class<?> part : Types.partsOf(request)) {
+            if (part.isRecord()) {
+                own.configOverride(part).setInclude(present);
+            } else if (Types.isOptionalNumber(part)) { // for Jackson, these can be empty but not absent
+                own.configOverride(part)
+                        .setIncludeAsProperty(present.withValueInclusion(JsonInclude.Include.NON_EMPTY));
+            }
+        }
+        return own;
+    }
+
+    /** @throws IllegalArgumentException if a sorted collection in the request would lose its order */
+    public byte[] encode(Object request) {
+        byte[] json = exact.encode(request);
+        if (mayBeSorted) {
+            exact.requireOrderIsKept(json);
+        }
+        if (reduced == null) {
+            return json;
+        }
+        byte[] shorter = reduced.encode(request);
+        return Arrays.equals(shorter, json) || survives(reduced, request) ? shorter : json;
+    }
+
+    /** Returns whether a form carries all the data of a request to a member of release 0.5. */
+    private boolean survives(JsonType form, Object request) {
+        try {
+            Object copy = original.decode(form.encode(request));
+            return copy != null && Fingerprint.ofValue(exact, copy) == Fingerprint.ofValue(exact, request);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** @param isExact false to decode as release 0.5 does */
+    public @Nullable Object decode(byte[] json, boolean isExact) {
+        return isExact ? exact.decodeInAnyOrder(json) : original.decode(json);
+    }
+
+    /** Returns the checksum for a request key. A retry may come from another release than the first attempt. */
+    public long fingerprint(Object request) {
+        return Fingerprint.ofValue(reduced == null || survives(original, request) ? original : exact, request);
+    }
+}
