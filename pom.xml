@@ -61,6 +61,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.9</jackson.version>
+    <jackson-kotlin.version>2.21.2</jackson-kotlin.version>
     <jackson3.version>3.1.8</jackson3.version>
     <jetty.version>12.1.15</jetty.version>
     <progressbar.version>0.10.1</progressbar.version>

@@ -20,6 +20,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <h2.version>2.5.252</h2.version>
+    <kotlin.version>2.2.21</kotlin.version>
     <!-- The errors of the shop example are never serialized. -->
     <pando.xlint>all,-processing,-serial</pando.xlint>
     <!-- The tests mostly wait for their application, so each application gets a JVM, and all run at once. -->
@@ -72,6 +73,23 @@
       <artifactId>pando-test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-kotlin</artifactId>
+      <version>${jackson-kotlin.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-reflect</artifactId>
+      <version>${kotlin.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -90,6 +108,30 @@
               <sources>
                 <source>../../examples/shop/src/main/java</source>
               </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-maven-plugin</artifactId>
+        <version>${kotlin.version}</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-compile</goal>
+            </goals>
+            <configuration>
+              <!-- The plugin compiles at every build, so it runs only if the tests do. -->
+              <skip>${skipTests}</skip>
+              <useDaemon>false</useDaemon>
+              <jvmTarget>17</jvmTarget>
+              <args>
+                <arg>-Werror</arg>
+              </args>
+              <sourceDirs>
+                <sourceDir>src/test/kotlin</sourceDir>
+              </sourceDirs>
             </configuration>
           </execution>
         </executions>

@@ -29,7 +29,6 @@
     <oldest-jackson2.version>2.12.7</oldest-jackson2.version>
     <oldest-jackson-for-services.version>2.15.4</oldest-jackson-for-services.version>
     <oldest-jackson3.version>3.0.0</oldest-jackson3.version>
-    <jackson-kotlin.version>2.21.2</jackson-kotlin.version>
   </properties>
 
   <dependencies>
