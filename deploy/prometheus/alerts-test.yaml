@@ -243,6 +243,48 @@ tests:
         alertname: StateMachinesDiverged
         exp_alerts: []
 
+  - name: failures alert until they end, but a snapshot that succeeds at its retry does not
+    interval: 1m
+    input_series:
+      - series: 'pando_failing{member="m1", kind="snapshot"}'
+        values: 0 1x6 0
+      - series: 'pando_failing{member="m2", kind="snapshot"}'
+        values: 0x5 1 1 0
+      - series: 'pando_failing{member="m1", kind="projection"}'
+        values: 0x6 1 0
+      - series: 'pando_host_replicas_failing{address="a"}'
+        values: 0 3x6 0
+      - series: 'pando_host_replicas_failing{address="b"}'
+        values: 0x5 1 1 0
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: SnapshotsFailing
+        exp_alerts:
+          - exp_labels: {member: m1, kind: snapshot, severity: warning}
+            exp_annotations:
+              summary: Snapshots fail on member m1, so its log keeps growing. `pando status` shows the cause.
+      - eval_time: 8m
+        alertname: SnapshotsFailing
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: ProjectionStopped
+        exp_alerts:
+          - exp_labels: {member: m1, kind: projection, severity: critical}
+            exp_annotations:
+              summary: The projection of member m1 has stopped, so its reads fail. `pando status` shows the cause.
+      - eval_time: 8m
+        alertname: ProjectionStopped
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: HostReplicasFailing
+        exp_alerts:
+          - exp_labels: {address: a, severity: warning}
+            exp_annotations:
+              summary: Snapshots or projections of 3 groups have failed on host a. `pando groups list` names the groups.
+      - eval_time: 8m
+        alertname: HostReplicasFailing
+        exp_alerts: []
+
   - name: an alarm that is not about a divergence is a conflict over a recovery
     interval: 1m
     input_series:

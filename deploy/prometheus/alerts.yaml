@@ -79,6 +79,19 @@ groups:
         annotations:
           summary: "A state machine has halted on member {{ $labels.member }}."
 
+      - alert: SnapshotsFailing
+        expr: pando_failing{kind="snapshot"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Snapshots fail on member {{ $labels.member }}, so its log keeps growing. `pando status` shows the cause."
+
+      - alert: ProjectionStopped
+        expr: pando_failing{kind="projection"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The projection of member {{ $labels.member }} has stopped, so its reads fail. `pando status` shows the cause."
+
       # Every member that knows of the alarm reports it, so the rule names none of them.
       - alert: StateMachinesDiverged
         expr: max by (cluster, group) (pando_machines_diverged) > 0
@@ -189,6 +202,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "State machines of {{ $value }} groups have halted on host {{ $labels.address }}."
+
+      - alert: HostReplicasFailing
+        expr: pando_host_replicas_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Snapshots or projections of {{ $value }} groups have failed on host {{ $labels.address }}. `pando groups list` names the groups."
 
       - alert: HostStateMachinesDiverged
         expr: sum by (job) (pando_host_replicas_diverged) > 0

@@ -124,6 +124,7 @@ public record HostStatus(
      *     Status#spareVoters spare voter}
      * @param partlyCompared replicas with {@linkplain Vitals#partlyComparedMachines partly compared} state machines.
      *     Since 0.4
+     * @param failing replicas with an {@linkplain Status#ownFailures ongoing failure}. Since 0.6
      */
     public record Conditions(
             int leading,
@@ -135,7 +136,34 @@ public record HostStatus(
             int diverged,
             int degraded,
             int withoutSpare,
-            int partlyCompared) {
+            int partlyCompared,
+            int failing) {
+
+        /** Creates conditions without failing replicas. */
+        public Conditions(
+                int leading,
+                int quiescent,
+                int leaderless,
+                int unavailable,
+                int unready,
+                int halted,
+                int diverged,
+                int degraded,
+                int withoutSpare,
+                int partlyCompared) {
+            this(
+                    leading,
+                    quiescent,
+                    leaderless,
+                    unavailable,
+                    unready,
+                    halted,
+                    diverged,
+                    degraded,
+                    withoutSpare,
+                    partlyCompared,
+                    0);
+        }
 
         /** Creates conditions without partly compared replicas. */
         public Conditions(

@@ -7,6 +7,7 @@ import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.format.Roles;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -41,6 +42,8 @@ import java.util.Optional;
  *     follower its leader's. Empty if none of these members has a policy, and for a group on hosts, where
  *     {@link GroupListing.HostLoad#access} has them; since 0.4
  * @param alarms the problems that wait for an operator, as far as the reporting member knows; since 0.5
+ * @param failures the reporting member's ongoing failures. A leader adds those that its followers have recently
+ *     reported; since 0.6
  * @apiNote Application API.
  * @since 0.1
  */
@@ -63,7 +66,8 @@ public record Status(
         int spareVoters,
         AccessStatus access,
         Map<MemberId, AccessStatus> peerAccess,
-        List<Alarm> alarms) {
+        List<Alarm> alarms,
+        List<Failure> failures) {
     /** The maximum number of events that a status holds. */
     public static final int MAX_EVENTS = 100;
 
@@ -72,6 +76,51 @@ public record Status(
         events = List.copyOf(events);
         peerAccess = Map.copyOf(peerAccess);
         alarms = List.copyOf(alarms);
+        failures = List.copyOf(failures);
+    }
+
+    /** Creates a status without ongoing failures. */
+    public Status(
+            ClusterId cluster,
+            MemberId self,
+            long term,
+            Optional<MemberId> leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            boolean canCommit,
+            long rosterIndex,
+            int protocolLevel,
+            List<MemberStatus> members,
+            Optional<MachinesStatus> machines,
+            String obstacle,
+            Vitals vitals,
+            List<MemberEvent> events,
+            int spareVoters,
+            AccessStatus access,
+            Map<MemberId, AccessStatus> peerAccess,
+            List<Alarm> alarms) {
+        this(
+                cluster,
+                self,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                canCommit,
+                rosterIndex,
+                protocolLevel,
+                members,
+                machines,
+                obstacle,
+                vitals,
+                events,
+                spareVoters,
+                access,
+                peerAccess,
+                alarms,
+                List.of());
     }
 
     /** Creates the status of a cluster without an alarm. */
@@ -201,7 +250,14 @@ public record Status(
         return (int) Math.max(0, acknowledging - (states.size() / 2 + 1));
     }
 
-    /** Returns the latest failure among the {@link #events}. */
+    /** Returns the {@link #failures} of the reporting member itself. */
+    public List<Failure> ownFailures() {
+        return failures.stream()
+                .filter(failure -> failure.member().equals(self))
+                .toList();
+    }
+
+    /** Returns the latest failure among the {@link #events}, which may have ended since. */
     public Optional<MemberEvent> lastFailure() {
         return events.stream()
                 .filter(event -> event.kind() == MemberEvent.Kind.FAILURE)
@@ -219,6 +275,32 @@ public record Status(
         int supported = members.stream().mapToInt(MemberStatus::protocolLevel).reduce(protocolLevel, Math::max);
         int limit = supported >= FeatureLevel.MACHINE_VERSIONS ? wanted : ProtocolLevel.AUTOMATIC;
         return Math.max(protocolLevel, Math.min(supported, limit));
+    }
+
+    /**
+     * Background work that has failed on a member, and has not succeeded since. The member stays
+     * {@linkplain Member#readiness ready}. Unlike an {@link Alarm}, a failure needs no decision, and is not stored.
+     *
+     * @param kind the work that has failed. A member has at most one failure of each kind
+     * @param member the member on which it has failed
+     * @param message a human-readable description, with the latest cause
+     * @since 0.6
+     */
+    public record Failure(Kind kind, MemberId member, String message) {
+
+        /** The work that has failed. Later versions may add kinds. */
+        public enum Kind {
+            /** A snapshot or checkpoint has failed, so the log keeps growing. Ends with the member's next snapshot. */
+            SNAPSHOT,
+
+            /** The {@link Projection} has stopped with an error. Ends when {@link Log#project} is called again. */
+            PROJECTION;
+
+            /** Returns the name that the CLI, the HTTP API and the metrics use, such as {@code snapshot}. */
+            public String label() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
     }
 
     /**

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.ClosedException;
 import dev.pando.MachinesStatus;
+import dev.pando.Status;
 import dev.pando.core.membership.MemberId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class StatusCommandTest {
@@ -19,7 +21,7 @@ final class StatusCommandTest {
                         {"clusterId":"00000000000000c100000000000000c2","member":"1a2b3c4d000000000000000000000001",
                         "term":1,"leader":"1a2b3c4d000000000000000000000001","commitIndex":2,"appliedIndex":2,
                         "lastIndex":2,"canCommit":true,"obstacle":"","spareVoters":0,"protocolLevel":1,
-                        "access":{"mode":"off","hash":"","problem":"","denials":0},"alarms":[],"members":[
+                        "access":{"mode":"off","hash":"","problem":"","denials":0},"alarms":[],"failures":[],"members":[
                         {"id":"1a2b3c4d000000000000000000000001","address":"127.0.0.1:10240","role":"leader","witness":false,
                         "state":"ok","matchIndex":2,"lag":0,"percent":100,"lastContactMs":0,"roundTripMicros":0,
                         "protocolLevel":1,"access":{"mode":"off","hash":"","problem":"","denials":0}},
@@ -89,6 +91,38 @@ final class StatusCommandTest {
         assertThat(cli.out())
                 .contains("\"machines\":{\"member\":\"1a2b3c4d000000000000000000000001\",\"appliedIndex\":5,"
                         + "\"haltedIndex\":6,\"trouble\":\"It is too much.\",\"details\":[]}");
+    }
+
+    @Test
+    void ongoingFailureComesFirstAndIsInTheJson() {
+        cluster.statusEditor = s -> new Status(
+                s.cluster(),
+                s.self(),
+                s.term(),
+                s.leader(),
+                s.commitIndex(),
+                s.appliedIndex(),
+                s.lastIndex(),
+                s.canCommit(),
+                s.rosterIndex(),
+                s.protocolLevel(),
+                s.members(),
+                s.machines(),
+                s.obstacle(),
+                s.vitals(),
+                s.events(),
+                s.spareVoters(),
+                s.access(),
+                s.peerAccess(),
+                s.alarms(),
+                List.of(new Status.Failure(Status.Failure.Kind.SNAPSHOT, s.self(), "A bug.")));
+
+        assertThat(cli.run("status", "--via", "h:1")).isZero();
+        assertThat(cli.out()).startsWith("FAILURE     snapshot on 1a2b3c4d (127.0.0.1:10240): A bug.\n");
+
+        assertThat(cli.run("status", "--via", "h:1", "--json")).isZero();
+        assertThat(cli.out()).contains("""
+                "failures":[{"kind":"snapshot","member":"1a2b3c4d000000000000000000000001","message":"A bug."}]""");
     }
 
     @Test

@@ -6,18 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.GroupListing;
 import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.Status;
+import dev.pando.Trouble;
 import dev.pando.Vitals;
 import dev.pando.http.context.ServedRecipes;
 import dev.pando.http.context.ServerResources;
 import dev.pando.http.host.GroupApis;
 import dev.pando.http.json.Json;
 import dev.pando.http.request.Route;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -102,6 +105,27 @@ class HostRoutesTest {
                     .isEqualTo(204);
             assertThat(client.get("/groups/a/members").json().findValuesAsText("id"))
                     .containsExactly(self);
+        }
+    }
+
+    @Test
+    void ongoingFailureShowsInTheGroupsStatusAndInTheListings() {
+        try (ServedHosts hosts = new ServedHosts(dir, 1, 1)) {
+            Member member = hosts.create("raw", 0);
+            Client client = hosts.client(0);
+            assertThat(member.log().project(() -> null).closed()).failsWithin(RealClock.TIMEOUT);
+
+            JsonNode status = client.get("/groups/raw/status").json();
+            assertThat(OpenApi.of(client).violations("Status", status)).isEmpty();
+            assertThat(status.at("/failures/0/kind").asText()).isEqualTo("projection");
+            assertThat(status.at("/failures/0/message").asText()).contains("factory returned null");
+            assertThat(client.get("/groups").text()).contains("factory returned null");
+            try (PandoClient remote = PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT)) {
+                GroupListing listing = remote.groups().list();
+                assertThat(listing.troubles()).map(Trouble::kind).containsExactly(Trouble.Kind.REPLICA_UNHEALTHY);
+                assertThat(listing.groups().get(0).trouble()).startsWith("A projection has failed on ");
+                assertThat(listing.groups().get(0).canServe()).isTrue();
+            }
         }
     }
 

@@ -108,6 +108,10 @@ final class HostMeters {
                 "replicas.partly.compared",
                 "Replicas whose command results are compared only in part with another member's.",
                 Conditions::partlyCompared);
+        condition(
+                "replicas.failing",
+                "Replicas with an ongoing failure, such as failing snapshots.",
+                Conditions::failing);
     }
 
     private void entries() {

@@ -129,6 +129,20 @@ public final class PandoMetrics implements MeterBinder {
                     "pando.machines.partly.compared",
                     "State machines whose results are compared only in part with another member's.",
                     status -> status.vitals().partlyComparedMachines());
+            for (Status.Failure.Kind kind : Status.Failure.Kind.values()) {
+                failing(kind);
+            }
+        }
+
+        private void failing(Status.Failure.Kind kind) {
+            meters.tagged("kind", kind.label())
+                    .gauge(
+                            "pando.failing",
+                            null,
+                            "1 while the member has an ongoing failure of the kind tag, such as snapshot; otherwise 0.",
+                            m -> m.status().ownFailures().stream()
+                                    .filter(failure -> failure.kind() == kind)
+                                    .count());
         }
 
         void log() {

@@ -109,7 +109,7 @@ final class PandoHostMetricsTest {
     void eachMeterShowsItsOwnValueAndAScrapeReadsTheHostOnce() {
         HostStatus status = new HostStatus(
                 new HostStatus.Replicas(1, 2, 3, 4, 5),
-                new HostStatus.Conditions(6, 7, 8, 9, 10, 11, 12, 13, 14, 99),
+                new HostStatus.Conditions(6, 7, 8, 9, 10, 11, 12, 13, 14, 99, 98),
                 new HostStatus.Worst(15, 16, 17_000_000, 18_000_000),
                 new HostStatus.Totals(19, 20, 21, 22, 23_000_000, 24, 25_000_000, 26, 27, 28, 29, 30, 31),
                 new HostStatus.Storage(32, 33, true, 34, 35, 36),
@@ -134,7 +134,7 @@ final class PandoHostMetricsTest {
                         replicas:starting=1 replicas:running=2 replicas:stopped=3 replicas:failed=4 replicas.limit=5
                         leaders=6 replicas.quiescent=7 replicas.leaderless=8 replicas.unavailable=9 replicas.unready=10
                         replicas.halted=11 replicas.diverged=12 leaders.degraded=13 leaders.without.spare=14
-                        replicas.partly.compared=99
+                        replicas.partly.compared=99 replicas.failing=98
                         worst.lag=15 worst.unapplied=16 commit.slowest=17 sync.slowest=18
                         appends=19 appended=20 written=21 commit=22,23 sync=24,25 elections=26 leader.changes=27
                         snapshots.taken=28 snapshots.received=29 scrubbed=30 repairs=31

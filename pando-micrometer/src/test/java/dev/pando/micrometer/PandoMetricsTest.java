@@ -77,6 +77,20 @@ final class PandoMetricsTest {
     }
 
     @Test
+    void stoppedProjectionSetsOnlyItsOwnKindOfFailure() {
+        MeterRegistry registry = new SimpleMeterRegistry();
+        try (Member member = seed()) {
+            new PandoMetrics(member).bindTo(registry);
+
+            assertThat(member.log().project(() -> null).closed()).failsWithin(RealClock.TIMEOUT);
+
+            assertThat(registry.get("pando.failing").gauges())
+                    .map(gauge -> gauge.getId().getTag("kind") + "=" + gauge.value())
+                    .containsExactlyInAnyOrder("snapshot=0.0", "projection=1.0");
+        }
+    }
+
+    @Test
     void metersFollowTheMemberAndLeaveWithIt() throws Exception {
         MeterRegistry registry = new SimpleMeterRegistry();
         CompletableFuture<Void> empty = new CompletableFuture<>();

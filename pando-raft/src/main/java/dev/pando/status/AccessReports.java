@@ -26,9 +26,6 @@ public final class AccessReports {
     private static final String KIND = "ACCESS";
     private static final String CERTIFICATE_KIND = "CERTIFICATE";
 
-    /** How many events still fit into the packet after the real ones and the sender's own report. */
-    private static final int MAX_PEERS = Packet.Vitals.MAX_EVENTS - Status.MAX_EVENTS - 1;
-
     private AccessReports() {}
 
     /** Returns the events, followed by the policies of a status. */
@@ -43,7 +40,7 @@ public final class AccessReports {
         all.add(encode(null, status.access()));
         status.peerAccess().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .limit(MAX_PEERS)
+                .limit(Packet.Vitals.MAX_EVENTS - all.size())
                 .forEach(peer -> all.add(encode(peer.getKey(), peer.getValue())));
         addCertificate(all, null, status.access());
         new TreeMap<>(status.peerAccess()).forEach((peer, access) -> addCertificate(all, peer, access));

@@ -87,7 +87,8 @@ public final class StatusPackets {
         PeerReport.FORWARDING.write(isForwarding, metrics);
         List<Packet.MemberEvent> events =
                 isComplete ? status.events().stream().map(StatusPackets::packet).toList() : List.of();
-        return new Packet.Vitals(metrics, AccessReports.append(events, status));
+        List<Status.Failure> failures = isComplete ? status.failures() : status.ownFailures();
+        return new Packet.Vitals(metrics, AccessReports.append(FailureReports.append(events, failures), status));
     }
 
     private static void addRemedies(MachinesStatus machines, Map<String, Long> metrics) {
@@ -171,7 +172,8 @@ public final class StatusPackets {
                 spareVoters(report),
                 AccessReports.ofSender(reply),
                 AccessReports.ofPeers(reply),
-                Alarms.of(report.get(PeerReport.CONFLICTS), report.get(PeerReport.DISPUTES), s.machines()));
+                Alarms.of(report.get(PeerReport.CONFLICTS), report.get(PeerReport.DISPUTES), s.machines()),
+                FailureReports.of(reply));
     }
 
     /** Converts a packet, estimating the spare voters from its members. */

@@ -43,6 +43,7 @@ public final class StatusReport {
             each.put("message", alarm.message());
             each.put("command", command(alarm, flags));
         }
+        addFailures(node, status);
         ArrayNode members = node.putArray("members");
         for (MemberStatus member : status.members()) {
             ObjectNode each = members.addObject();
@@ -74,6 +75,16 @@ public final class StatusReport {
         return node;
     }
 
+    private static void addFailures(ObjectNode node, Status status) {
+        ArrayNode failures = node.putArray("failures");
+        for (Status.Failure failure : status.failures()) {
+            failures.addObject()
+                    .put("kind", failure.kind().label())
+                    .put("member", failure.member().toString())
+                    .put("message", failure.message());
+        }
+    }
+
     /** Writes null for the library's -1 (unknown), which consumers would mistake for a value. */
     static void putKnown(ObjectNode node, String key, long value) {
         if (value < 0) {
@@ -99,8 +110,8 @@ public final class StatusReport {
                     known(member.lastContactMs(), " ms"),
                     VitalsReport.millis(member.roundTripMicros())));
         }
-        return alarms(status, flags)
-                        .lines()
+        String problems = alarms(status, flags) + failures(status);
+        return problems.lines()
                         .map(line -> colours.error(line) + System.lineSeparator())
                         .collect(Collectors.joining())
                 + summary(status, group)
@@ -110,6 +121,16 @@ public final class StatusReport {
                 + machines(status, group).map(MachinesReport::details).orElse("")
                 + haltsElsewhere(status)
                 + VitalsReport.text(status, before);
+    }
+
+    private static String failures(Status status) {
+        return status.failures().stream()
+                .map(failure -> "FAILURE     %s on %s: %s%n"
+                        .formatted(
+                                failure.kind().label(),
+                                named(status, failure.member()),
+                                TerminalText.escape(failure.message())))
+                .collect(Collectors.joining());
     }
 
     /** Returns two lines for each alarm: its message, and the command that settles it. */

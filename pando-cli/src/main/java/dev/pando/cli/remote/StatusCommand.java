@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "With --json: one object with clusterId, member (the reporting member), term, leader,"
                     + " commitIndex, appliedIndex, lastIndex, canCommit, obstacle (why commits are blocked),"
                     + " spareVoters (voter failures tolerated), protocolLevel, alarms (each with"
-                    + " kind, members, message and command),"
+                    + " kind, members, message and command), failures (ongoing, each with kind, member and message),"
                     + " members, machines (state machines,"
                     + " if any, each under details), vitals (metrics) and events (recent elections, membership changes and faults)."
                     + " Each member has id, address, role, state, matchIndex, lag (entries behind the leader),"

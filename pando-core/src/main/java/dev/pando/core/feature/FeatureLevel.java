@@ -86,6 +86,9 @@ public final class FeatureLevel {
     /** A timer entry may hold the checksum of its state machine's migrations. */
     public static final int MIGRATION_RECORDS = 5;
 
+    /** A member hides the causes of ongoing failures from a client that may not read. Only that member needs this level. */
+    public static final int FAILURE_REDACTION = 5;
+
     /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.

@@ -186,6 +186,20 @@ final class ConsoleStatesTest {
     }
 
     @Test
+    void ongoingFailureIsShownAsTextWithItsMember() {
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "ok"));
+        member.overrideStatus("""
+                {"failures": [{"kind": "snapshot", "member": "%s", "message": "A <b>bug."}]}
+                """.formatted(FakeMember.LEADER));
+
+        open(member);
+
+        assertThat(verdict()).hasText("A snapshot has failed on :10001");
+        assertThat(page.locator("#verdict .detail")).hasText("A <b>bug.");
+    }
+
+    @Test
     void lostQuorumTakesPrecedenceOverAHalt() {
         FakeMember member = FakeMember.of(
                 member(1, "leader", "ok"), member(2, "voter", "unreachable"), member(3, "voter", "unreachable"));

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,14 @@ record GroupSummary(
         if (!readiness.isReady()) {
             return readiness.reason();
         }
-        return status.members().stream()
+        Stream<String> failures = status.ownFailures().stream()
+                .map(failure -> mayRead
+                        ? failure.message()
+                        : "A " + failure.kind().label() + " has failed. " + StatusJson.WITHHELD);
+        Stream<String> impaired = status.members().stream()
                 .filter(each -> IMPAIRED.contains(each.state()))
-                .map(each -> "The replica at " + each.address() + " is " + each.state() + ".")
-                .collect(Collectors.joining(" "));
+                .map(each -> "The replica at " + each.address() + " is " + each.state() + ".");
+        return Stream.concat(failures, impaired).collect(Collectors.joining(" "));
     }
 
     boolean isInTrouble() {

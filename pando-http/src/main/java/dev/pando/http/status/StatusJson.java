@@ -50,6 +50,7 @@ public final class StatusJson {
         node.put("obstacle", status.obstacle());
         ArrayNode alarms = node.putArray("alarms");
         status.alarms().forEach(alarm -> alarms.add(alarm(alarm, member, rights)));
+        addFailures(node, status, rights);
         node.set("vitals", Json.known(status.vitals()));
         node.putNull("machines");
         status.machines().ifPresent(machines -> {
@@ -72,6 +73,16 @@ public final class StatusJson {
         }
         member.options().flatMap(JoinFlags::of).ifPresent(flags -> flags.forEach(node.putArray("joinFlags")::add));
         return node;
+    }
+
+    private static void addFailures(ObjectNode node, Status status, Rights rights) {
+        ArrayNode failures = node.putArray("failures");
+        for (Status.Failure failure : status.failures()) {
+            failures.addObject()
+                    .put("kind", failure.kind().label())
+                    .put("member", failure.member().toString())
+                    .put("message", shown(failure.message(), rights.hasOnWholeGroup(AccessRole.READ)));
+        }
     }
 
     private static String shown(String trouble, boolean mayRead) {

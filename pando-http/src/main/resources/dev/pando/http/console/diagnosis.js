@@ -20,6 +20,7 @@ const FAR_BEHIND = 100_000;
  * @returns {{level: "bad" | "warning", title: string, detail: string, remedy: string}[]}
  */
 export function troubles(status, own, called, events) {
+  const ongoing = failures(status, own, called);
   return [
     ...noQuorum(status, called),
     ...leadingWitness(status, called),
@@ -28,7 +29,8 @@ export function troubles(status, own, called, events) {
     ...haltedElsewhere(status, own, called),
     ...silent(status, called),
     ...impaired(status, called),
-    ...failed(events),
+    ...ongoing,
+    ...failed(events).filter((event) => !ongoing.some((failure) => failure.detail === printable(event.detail))),
     ...slow(status, called),
   ];
 }
@@ -148,6 +150,27 @@ function alarms(status, own) {
       title: `Alarm: ${title}`,
       detail: printable(alarm.message),
       remedy: `${preparation}, and run: ${printable(alarm.command)}`,
+    };
+  });
+}
+
+/** By kind of ongoing failure: its severity and its remedy. */
+const FAILURE_TEXTS = {
+  snapshot: ["warning", "Remove the cause before the disk fills. The next successful snapshot ends this warning."],
+  projection: ["bad", "Remove the cause, and restart the projection or the application."],
+};
+
+/** The member that serves the page knows its own failures, even if the leader runs an older version. */
+function failures(status, own, called) {
+  const ofOthers = (status.failures ?? []).filter((failure) => failure.member !== own.self);
+  const ofSelf = (own.failures ?? []).filter((failure) => failure.member === own.self);
+  return [...ofSelf, ...ofOthers].map((failure) => {
+    const [level, remedy] = FAILURE_TEXTS[failure.kind];
+    return {
+      level,
+      title: `A ${failure.kind} has failed on ${called.get(failure.member)}`,
+      detail: printable(failure.message),
+      remedy,
     };
   });
 }

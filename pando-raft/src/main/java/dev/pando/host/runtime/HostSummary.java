@@ -111,7 +111,8 @@ final class HostSummary {
                 count(each -> each.vitals().divergedMachines() > 0),
                 count(Running::isDegraded),
                 count(Running::lacksSpare),
-                count(each -> each.vitals().partlyComparedMachines() > 0));
+                count(each -> each.vitals().partlyComparedMachines() > 0),
+                count(each -> !each.status.ownFailures().isEmpty()));
     }
 
     private HostStatus.Worst worst() {

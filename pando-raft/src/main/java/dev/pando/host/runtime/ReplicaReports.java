@@ -90,20 +90,28 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
         return new ReplicaPage(host.address, otherHosts(Stream.empty()), page, !views.hasNext());
     }
 
-    /** Returns a page of replicas, with their alarms and the states that bear on them. */
+    /** Returns a page of replicas, with their ongoing failures, their alarms and the states that bear on those. */
     Request.Inspection inspect(Request.Inspect request, HostCaller caller) {
         ReplicaPage page = pageAfter(request.after(), request.groups(), caller);
         Map<MemberId, Request.Notice> notices = new TreeMap<>();
+        Map<MemberId, List<String>> failures = new TreeMap<>();
         for (HostPacket.Replica replica : page.replicas()) {
             ReplicaView view = replicas.view(replica.group());
             LocalMember member = view == null ? null : view.member();
             if (member != null) {
                 boolean mayRead = caller.may(Permission.onWholeGroup(AccessRole.READ, replica.group()));
-                noticeOf(member.briefStatus(), mayRead)
-                        .ifPresent(notice -> notices.put(member.self().id(), notice));
+                Status status = member.briefStatus();
+                noticeOf(status, mayRead).ifPresent(notice -> notices.put(status.self(), notice));
+                List<String> labels = status.ownFailures().stream()
+                        .map(failure -> failure.kind().label())
+                        .toList();
+                if (!labels.isEmpty()) {
+                    failures.put(status.self(), labels);
+                }
             }
         }
-        return new Request.Inspection(page, Optional.of(notices));
+        return new Request.Inspection(
+                page, Optional.of(notices), failures.isEmpty() ? Optional.empty() : Optional.of(failures));
     }
 
     private static Optional<Request.Notice> noticeOf(Status status, boolean mayRead) {

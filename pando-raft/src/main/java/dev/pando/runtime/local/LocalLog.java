@@ -35,6 +35,7 @@ import dev.pando.runtime.env.BudgetShare;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
+import dev.pando.runtime.metrics.OngoingFailures;
 import dev.pando.runtime.node.NodeComponents;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
@@ -339,6 +340,10 @@ public final class LocalLog implements Log {
                                 + " After a restart, check the snapshot's index and compact again if needed.",
                         reason))));
         dispatcher.loop().execute(() -> unsent.forEach(append -> append.failUnsent(reason)));
+    }
+
+    OngoingFailures failures() {
+        return components.monitor.failures();
     }
 
     boolean isClosed() {

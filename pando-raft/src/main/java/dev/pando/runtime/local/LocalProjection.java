@@ -7,6 +7,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.Projection;
 import dev.pando.RaftException;
+import dev.pando.Status.Failure;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.Futures;
@@ -60,6 +61,7 @@ final class LocalProjection<S extends Projection.State> implements Projection<S>
 
     void start() {
         sync.clearApplyFailure();
+        log.failures().clear(Failure.Kind.PROJECTION);
         applier.start();
     }
 
@@ -174,7 +176,13 @@ final class LocalProjection<S extends Projection.State> implements Projection<S>
             return; // closing may have caused the failure
         }
         String message = "The projection failed after index " + applier.appliedIndex() + ", and has stopped.";
-        node.log().log(Level.ERROR, failure, "{} Fix the cause, then call Log.project again.", message);
+        String advice = message + " Fix the cause, then call Log.project again.";
+        node.log().log(Level.ERROR, failure, "{}", advice);
+        synchronized (this) {
+            if (!isStopped()) { // otherwise a successor may already run
+                log.failures().report(Failure.Kind.PROJECTION, advice, failure);
+            }
+        }
         stop(message, failure);
     }
 

@@ -2,6 +2,7 @@ package dev.pando.runtime.local;
 
 import dev.pando.CompactionPolicy;
 import dev.pando.Projection;
+import dev.pando.Status.Failure;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.SizePolicy;
@@ -88,7 +89,10 @@ final class ProjectionCompactor {
                 isBusy = true;
                 CompletableFuture<?> unused =
                         compact(state, index).whenComplete((nothing, failure) -> loop.execute(() -> finished(failure)));
-            } else if (!(policy instanceof SizePolicy)) {
+                return;
+            }
+            log.failures().clear(Failure.Kind.SNAPSHOT); // no retry would end it
+            if (!(policy instanceof SizePolicy)) {
                 checkLater();
             }
         } catch (Throwable thrown) {
@@ -119,6 +123,7 @@ final class ProjectionCompactor {
             resume();
         } else if (!log.isClosed()) {
             node.log().log(Level.WARN, failure, "The projection could not compact the log, and will retry.");
+            log.failures().reportSnapshot(failure);
             loop.schedule(RETRY_DELAY_NANOS, this::resume);
         }
     }

@@ -34,6 +34,7 @@ public final class NodeMonitor {
     private final CommitLatencyTracker commitTimes;
     private final SlowDiskMonitor slowDisk;
     private final FullDiskMonitor fullDisk;
+    private final OngoingFailures failures;
 
     /** The current term. Read by any thread that records an event. */
     private volatile long term;
@@ -53,6 +54,7 @@ public final class NodeMonitor {
         this.commitTimes = new CommitLatencyTracker(resources.loops().node, metrics.commits(), recorder);
         this.slowDisk = new SlowDiskMonitor(node, this);
         this.fullDisk = new FullDiskMonitor(node, this);
+        this.failures = new OngoingFailures(node, detail -> publish(MemberEvent.Kind.FAILURE, null, detail));
     }
 
     /** Records an event that operators should see. */
@@ -62,6 +64,10 @@ public final class NodeMonitor {
 
     private void record(MemberEvent.Kind kind, @Nullable MemberId about, String detail, @Nullable Throwable cause) {
         log.logText(kind, level(kind), cause, detail);
+        publish(kind, about, detail);
+    }
+
+    private void publish(MemberEvent.Kind kind, @Nullable MemberId about, String detail) {
         recorder.happened(events.add(kind, term, about, detail));
     }
 
@@ -141,6 +147,7 @@ public final class NodeMonitor {
 
     public void receivedSnapshot(MemberId from, SnapshotPoint point) {
         metrics.receivedSnapshot();
+        failures.clear(Status.Failure.Kind.SNAPSHOT);
         record(
                 MemberEvent.Kind.SNAPSHOT_RECEIVED,
                 from,
@@ -170,6 +177,11 @@ public final class NodeMonitor {
     /** Read by any thread. */
     public EventHistory events() {
         return events;
+    }
+
+    /** Used by any thread. */
+    public OngoingFailures failures() {
+        return failures;
     }
 
     public WriteLatencyTracker writeTimes() {

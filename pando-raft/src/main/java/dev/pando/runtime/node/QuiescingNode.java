@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.Status.Failure;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.channel.Channel;
 import dev.pando.runtime.env.CoreObserver;
@@ -9,6 +10,7 @@ import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.quiescence.Replica;
 import dev.pando.transport.Packet;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class QuiescingNode implements Replica {
     /** The health at the last tick. A change wakes the replica, so that its peers learn of it. */
     private String health = ClusterHealth.OK;
 
+    /** The ongoing failures at the last tick. A change also wakes the replica. */
+    private List<Failure> failures = List.of();
+
     QuiescingNode(RaftNode node, NodeComponents components, CoreObserver observer) {
         this.node = node;
         this.components = components;
@@ -30,12 +35,15 @@ final class QuiescingNode implements Replica {
     @Override
     public void tick() {
         health = components.health.state();
+        failures = components.monitor.failures().all();
         Component.tickAll(node);
     }
 
     @Override
     public boolean isIdle() {
-        return health.equals(components.health.state()) && Component.areAllIdle(node);
+        return health.equals(components.health.state())
+                && failures.equals(components.monitor.failures().all())
+                && Component.areAllIdle(node);
     }
 
     /** A leader wakes an election timeout before it would remove a member, so that a live one can still respond. */

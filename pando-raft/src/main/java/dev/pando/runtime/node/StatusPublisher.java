@@ -26,10 +26,12 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.Alarms;
 import dev.pando.status.Attributes;
 import dev.pando.status.Dispute;
+import dev.pando.status.FailureReports;
 import dev.pando.status.PeerReport;
 import dev.pando.status.RecoveryConflict;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,7 +83,8 @@ public final class StatusPublisher {
             Map<String, Versions> versions,
             Map<MemberId, AccessStatus> peerAccess,
             List<RecoveryConflict> conflicts,
-            List<Dispute> disputes) {}
+            List<Dispute> disputes,
+            List<Status.Failure> followerFailures) {}
 
     StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier, AccessControl access) {
         this.access = access;
@@ -150,7 +153,14 @@ public final class StatusPublisher {
                 seen.spareVoters,
                 access.status(),
                 isComplete ? seen.peerAccess : Map.of(),
-                Alarms.of(seen.conflicts, seen.disputes, machines));
+                Alarms.of(seen.conflicts, seen.disputes, machines),
+                failures(seen));
+    }
+
+    private List<Status.Failure> failures(LoopState seen) {
+        List<Status.Failure> all = new ArrayList<>(components.monitor.failures().all());
+        all.addAll(seen.followerFailures);
+        return all;
     }
 
     /** May be called from any thread. */
@@ -312,7 +322,8 @@ public final class StatusPublisher {
                 last.versions,
                 Map.of(),
                 last.conflicts,
-                last.disputes);
+                last.disputes,
+                List.of());
         readiness.stopped(obstacle);
         leadership.update();
         Term ended = new Term(last.term, Optional.empty());
@@ -349,7 +360,10 @@ public final class StatusPublisher {
                 status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
                 leader != null && components.peers.isOutboundBusy(leader),
                 healthReport());
-        return requestId == StatusPoller.PING_ID ? reply : Attributes.addTo(reply, attributes);
+        if (requestId == StatusPoller.PING_ID) {
+            return reply;
+        }
+        return Attributes.addTo(access.isEnabled() ? StatusRedaction.forOlderMembers(reply) : reply, attributes);
     }
 
     private PeerReport.Builder healthReport() {
@@ -402,7 +416,23 @@ public final class StatusPublisher {
                 components.versions.status(),
                 peerAccess(),
                 components.conflictAlarm.conflicts(),
-                disputes);
+                disputes,
+                followerFailures(cluster.members()));
+    }
+
+    /** Leaves out unreachable followers, because their reports do not expire while the group is quiescent. */
+    private List<Status.Failure> followerFailures(List<Status.MemberStatus> members) {
+        if (!node.isLeader()) {
+            return List.of();
+        }
+        List<Status.Failure> failures = new ArrayList<>();
+        for (Status.MemberStatus member : members) {
+            PeerReport report = components.poller.of(member.id());
+            if (report != null && !member.state().equals(NodeMonitor.UNREACHABLE)) {
+                failures.addAll(FailureReports.of(report.status()));
+            }
+        }
+        return failures;
     }
 
     /** A server whose certificate is denied otherwise looks merely unreachable. */

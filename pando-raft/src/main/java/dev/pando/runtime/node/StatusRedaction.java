@@ -2,6 +2,8 @@ package dev.pando.runtime.node;
 
 import dev.pando.Authorizer;
 import dev.pando.MemberEvent;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.status.FailureReports;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +16,7 @@ import java.util.function.Predicate;
  */
 final class StatusRedaction {
     private static final String HIDDEN = "The details need the role 'read'. They are also in the member's log.";
+    private static final String ONLY_IN_LOG = "The details are in the member's log.";
     private static final Set<String> QUOTING_EVENTS =
             Set.of(MemberEvent.Kind.FAILURE.name(), MemberEvent.Kind.DIVERGED.name());
 
@@ -21,9 +24,13 @@ final class StatusRedaction {
 
     /** @param mayRead tests a state machine's name, or {@link Authorizer#ALL} */
     static Packet.StatusReply apply(Packet.StatusReply status, Predicate<String> mayRead) {
-        Packet.MachinesStatus machines = status.machines();
-        if (machines == null || mayRead.test(Authorizer.ALL)) {
+        if (mayRead.test(Authorizer.ALL)) {
             return status;
+        }
+        Packet.StatusReply redacted = withDetails(status, StatusRedaction::mayQuoteData, HIDDEN);
+        Packet.MachinesStatus machines = status.machines();
+        if (machines == null) {
+            return redacted;
         }
         List<Packet.MachineStatus> details = machines.details().stream()
                 .map(machine -> redact(machine, mayRead))
@@ -32,11 +39,8 @@ final class StatusRedaction {
         boolean isTroubleVisible = machines.trouble().isEmpty()
                 || details.stream().anyMatch(machine -> machine.trouble().equals(machines.trouble()));
         String trouble = isTroubleVisible ? machines.trouble() : HIDDEN;
-        List<Packet.MemberEvent> events =
-                status.vitals().events().stream().map(StatusRedaction::redact).toList();
-        return status.withEvents(events)
-                .withMachines(
-                        new Packet.MachinesStatus(machines.appliedIndex(), machines.haltedIndex(), trouble, details));
+        return redacted.withMachines(
+                new Packet.MachinesStatus(machines.appliedIndex(), machines.haltedIndex(), trouble, details));
     }
 
     private static Packet.MachineStatus redact(Packet.MachineStatus status, Predicate<String> mayRead) {
@@ -52,10 +56,32 @@ final class StatusRedaction {
                 status.awaited());
     }
 
-    private static Packet.MemberEvent redact(Packet.MemberEvent event) {
-        if (!QUOTING_EVENTS.contains(event.kind())) {
-            return event;
+    /**
+     * An older member may forward this status to any client. Such a member hides no ongoing failures, and for a raw log
+     * no events either. While the cluster has one, those texts are therefore left out for all callers.
+     */
+    static Packet.StatusReply forOlderMembers(Packet.StatusReply status) {
+        boolean hasOlderMember = status.members().stream()
+                .anyMatch(member -> member.level() != 0 && member.level() < FeatureLevel.FAILURE_REDACTION);
+        if (!hasOlderMember) {
+            return status;
         }
-        return new Packet.MemberEvent(event.number(), event.atMs(), event.kind(), event.term(), event.about(), HIDDEN);
+        boolean isRaw = status.machines() == null;
+        return withDetails(status, isRaw ? StatusRedaction::mayQuoteData : FailureReports::isReport, ONLY_IN_LOG);
+    }
+
+    private static boolean mayQuoteData(Packet.MemberEvent event) {
+        return QUOTING_EVENTS.contains(event.kind()) || FailureReports.isReport(event);
+    }
+
+    private static Packet.StatusReply withDetails(
+            Packet.StatusReply status, Predicate<Packet.MemberEvent> which, String detail) {
+        return status.withEvents(status.vitals().events().stream()
+                .map(event -> which.test(event) ? withDetail(event, detail) : event)
+                .toList());
+    }
+
+    private static Packet.MemberEvent withDetail(Packet.MemberEvent event, String detail) {
+        return new Packet.MemberEvent(event.number(), event.atMs(), event.kind(), event.term(), event.about(), detail);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.runtime.snapshot;
 
 import dev.pando.NotDoneException;
+import dev.pando.Status.Failure;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog;
@@ -366,6 +367,7 @@ public final class LogCompactor {
             monitor.tookSnapshot(current, FileSnapshotStore.of(store).totalBytes());
             retention.releaseAbsent();
         }
+        monitor.failures().clear(Failure.Kind.SNAPSHOT);
         corruption.onNewSnapshot();
         deleteCovered(done);
     }

@@ -130,7 +130,15 @@ public final class StateMachineRunner
         this.reader = new MachineReader(
                 resources, node.commitIndex(), machines, halts, indexWaiters, initialFiles::holdsReads);
         this.snapshots = new SnapshotScheduler(
-                node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
+                node,
+                resources,
+                compactor,
+                machines,
+                halts,
+                indexWaiters,
+                snapshotCopier,
+                monitor.failures(),
+                this::isReplaying);
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);

@@ -23,7 +23,8 @@ record Step(LogEntry entry, byte @Nullable [] command, byte @Nullable [] query, 
     /** Returns a new context with the values that members provide for this entry. */
     CommandContext context() {
         RandomGenerator random = catalogs.randomAt(entry.machine(), entry.index(), entry.term());
-        return new Context(entry.index(), entry.term(), entry.timeMs(), random, version, catalogs.levelAt(entry.index()));
+        return new Context(
+                entry.index(), entry.term(), entry.timeMs(), random, version, catalogs.levelAt(entry.index()));
     }
 
     private record Context(long index, long term, long timeMs, RandomGenerator random, int version, int protocolLevel)

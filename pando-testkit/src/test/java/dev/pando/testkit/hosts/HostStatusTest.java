@@ -181,6 +181,21 @@ class HostStatusTest {
         assertThat(status(host).conditions()).isEqualTo(new Conditions(2, 0, 0, 0, 1, 1, 0, 1, 0));
     }
 
+    @Test
+    void failureOfAnIdleFollowerIsCountedAndReachesItsLeader() {
+        HostScenario s = twoGroups();
+
+        s.failureOf(
+                HostScenario.member(s.host(1), "a").log().project(() -> null).closed());
+        s.runFor(5_000);
+
+        assertThat(s.hosts()).map(host -> status(host).conditions().failing()).containsExactly(0, 1, 0);
+        assertThat(s.hosts()).map(host -> status(host).conditions().quiescent()).containsOnly(2);
+        assertThat(HostScenario.member(s.host(0), "a").status().failures())
+                .hasSize(1)
+                .isEqualTo(HostScenario.member(s.host(1), "a").status().failures());
+    }
+
     private static final class Faulty implements StateMachine<String, Long> {
         @Override
         public Long apply(CommandContext context, String command) {

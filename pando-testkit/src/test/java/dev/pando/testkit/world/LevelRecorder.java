@@ -12,7 +12,7 @@ import java.io.OutputStream;
 import java.util.OptionalInt;
 
 /** Records the protocol level of each command, and in parentheses that of the migration to version 1. */
-final class LevelRecorder implements StateMachine<String, String> {
+class LevelRecorder implements StateMachine<String, String> {
     static final MachineType<String, String> SERVICE =
             new MachineType<>("levels", Codec.strings(), Codec.strings(), "service");
 

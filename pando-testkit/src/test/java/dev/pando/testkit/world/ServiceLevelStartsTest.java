@@ -3,12 +3,14 @@ package dev.pando.testkit.world;
 import static dev.pando.testkit.world.LevelRecorder.SERVICE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.FileStateMachine;
 import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
+import dev.pando.backup.BackupReader;
 import dev.pando.testkit.TestCluster;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
@@ -16,6 +18,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +83,30 @@ final class ServiceLevelStartsTest {
         }
 
         assertThat(submitAndClose(options("data").resume(LISTEN))).isEqualTo("455");
+    }
+
+    /** Has a database file, which no command changes. */
+    private static final class WithDatabase extends LevelRecorder implements FileStateMachine<String, String> {
+        @Override
+        public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+            Files.writeString(empty.resolve("rows"), "a row");
+            return Set::of;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void importIsAtLevelFiveUnlessCapped(int cap) throws IOException {
+        Path database = Files.createDirectory(dir.resolve("database"));
+        Files.writeString(database.resolve("rows"), "a row");
+        Path backup = dir.resolve("backup");
+
+        Raft.options()
+                .machineInDirectory(SERVICE, context -> new WithDatabase())
+                .maxProtocolLevel(cap)
+                .importDatabases(Map.of(SERVICE, database), backup);
+
+        assertThat(BackupReader.check(BackupReader.Source.of(backup)).level()).isEqualTo(cap);
     }
 
     private Host host(String name, int cap) {

@@ -57,8 +57,16 @@ public sealed interface Request<T> {
      * A page of replicas. It is encoded as the page alone, followed by what older versions ignore.
      *
      * @param notices by member, for the running replicas that have any. Empty from a host before version 0.5
+     * @param failures the labels of each member's ongoing failures. Empty if there are none, and before version 0.6
      */
-    record Inspection(HostPacket.ReplicaPage page, @Trailing Optional<Map<MemberId, Notice>> notices) {}
+    record Inspection(
+            HostPacket.ReplicaPage page,
+            @Trailing Optional<Map<MemberId, Notice>> notices,
+            @Trailing Optional<Map<MemberId, List<String>>> failures) {
+        public Inspection(HostPacket.ReplicaPage page, Optional<Map<MemberId, Notice>> notices) {
+            this(page, notices, Optional.empty());
+        }
+    }
 
     /** @param memberState see {@link dev.pando.GroupListing.Replica#memberState} */
     record Notice(String memberState, List<Alarm> alarms) {}

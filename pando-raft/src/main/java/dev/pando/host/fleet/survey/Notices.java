@@ -12,20 +12,26 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the alarms and member states that the replicas have reported to a listing. Runs on the surveyor's event loop.
+ * Adds the alarms, failures and member states that the replicas have reported to a listing. Runs on the surveyor's event loop.
  */
 final class Notices {
     private static final Notice NONE = new Notice("", List.of());
 
     private final Map<MemberId, Notice> byMember = new HashMap<>();
+    private final Map<MemberId, List<String>> failureLabels = new HashMap<>();
 
     void add(Map<MemberId, Notice> reported) {
         byMember.putAll(reported);
+    }
+
+    void addFailures(Map<MemberId, List<String>> reported) {
+        failureLabels.putAll(reported);
     }
 
     private Notice of(@Nullable MemberId member) {
@@ -45,8 +51,10 @@ final class Notices {
                         each.commitIndex(),
                         of(each.member().orElse(null)).memberState()))
                 .toList();
-        String trouble = Stream.concat(
-                        Stream.of(group.trouble()), alarms(view).stream().map(Alarm::message))
+        Stream<String> reported = Stream.concat(
+                alarms(view).stream().map(Alarm::message),
+                failures(view).stream().map(Trouble::description));
+        String trouble = Stream.concat(Stream.of(group.trouble()), reported)
                 .collect(Collectors.joining(" "))
                 .strip();
         return new GroupListing.Group(
@@ -75,7 +83,7 @@ final class Notices {
         return alarms(group).stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.DISPUTED);
     }
 
-    /** Returns a trouble for each dispute in a group, and for each replica that is outvoted. */
+    /** Returns a trouble for each dispute in a group, and for each replica that is outvoted or has a failure. */
     List<Trouble> troubles(GroupView group) {
         List<Trouble> troubles = new ArrayList<>();
         for (Alarm alarm : alarms(group)) {
@@ -93,6 +101,29 @@ final class Notices {
                 hosts.forEach(host -> remedies.add(
                         remedy(Action.REPLACE_STATE, "if the state on " + host + " is wrong", group, host)));
                 troubles.add(group.newTrouble(Trouble.Kind.RESULTS_DISPUTED, "", alarm.message(), remedies));
+            }
+        }
+        troubles.addAll(failures(group));
+        return troubles;
+    }
+
+    /** Leaves out the causes, which may quote data, and would keep a listing from merging similar troubles. */
+    private List<Trouble> failures(GroupView group) {
+        List<Trouble> troubles = new ArrayList<>();
+        for (ReplicaState replica : group.replicas()) {
+            for (String label : failureLabels.getOrDefault(replica.member(), List.of())) {
+                String description =
+                        "A " + label + " has failed on " + replica.host() + ". The group's status has the cause.";
+                Remedy restart = new Remedy(
+                        Action.RESTART_HOST,
+                        "if the failure persists",
+                        "",
+                        Optional.empty(),
+                        replica.host(),
+                        List.of(),
+                        "");
+                troubles.add(group.newTrouble(
+                        Trouble.Kind.REPLICA_UNHEALTHY, replica.host(), description, List.of(restart)));
             }
         }
         return troubles;

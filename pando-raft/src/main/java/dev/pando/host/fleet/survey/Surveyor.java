@@ -145,6 +145,7 @@ public final class Surveyor {
         return census.call(host, request).thenCompose(inspection -> {
             HostPacket.ReplicaPage page = inspection.page();
             inspection.notices().ifPresent(notices::add);
+            inspection.failures().ifPresent(notices::addFailures);
             if (!isValid(page, received)) {
                 throw new NotDoneException(
                         "Host " + host.address() + " sent an invalid list of replicas. Check its version.");

@@ -88,6 +88,11 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
                 .toList();
     }
 
+    /** Returns whether the snapshot was abandoned, because one of its state machines is being closed. */
+    boolean isCancelled() {
+        return cancelled != null;
+    }
+
     /** Fixes the state. Returns whether {@link #write} has more to do than to flush, and so needs the snapshot loop. */
     boolean begin() {
         try {

@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine.snapshot;
 import dev.pando.CompactionPolicy;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
+import dev.pando.Status.Failure;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.SizePolicy;
@@ -14,6 +15,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.metrics.OngoingFailures;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.statemachine.halt.Halt;
@@ -72,6 +74,7 @@ public final class SnapshotScheduler {
     private final boolean quiesces;
 
     private final SnapshotCopier copier;
+    private final OngoingFailures failures;
 
     /** Whether the state machines are replaying stored entries, which a later one may skip. */
     private final BooleanSupplier isReplaying;
@@ -104,6 +107,9 @@ public final class SnapshotScheduler {
 
     private long retryAtNanos;
 
+    /** Whether the last call of the policy has thrown. */
+    private boolean hasPolicyFailed;
+
     /** Whether a snapshot is in progress. Read by any thread. */
     private volatile boolean inProgress;
 
@@ -129,8 +135,10 @@ public final class SnapshotScheduler {
             HaltController halts,
             AppliedIndexWaiters applied,
             SnapshotCopier copier,
+            OngoingFailures failures,
             BooleanSupplier isReplaying) {
         this.copier = copier;
+        this.failures = failures;
         this.isReplaying = isReplaying;
         this.node = node;
         this.loop = resources.loops().machines;
@@ -383,7 +391,8 @@ public final class SnapshotScheduler {
         }
         inProgress = true;
         try {
-            if (!isRequested && !isDue(1, age())) {
+            boolean isDue = isRequested || askPolicy();
+            if (!isDue) {
                 inProgress = false;
                 return;
             }
@@ -397,6 +406,18 @@ public final class SnapshotScheduler {
         } catch (Exception | Error e) { // taking a snapshot changes no state, so even an Error is only a failed attempt
             finished(e);
         }
+    }
+
+    /** Returns whether a snapshot is due. If the policy works again and wants none, its failure ends without one. */
+    private boolean askPolicy() {
+        boolean hadFailed = hasPolicyFailed;
+        hasPolicyFailed = true; // stays set if the policy throws
+        boolean isDue = isDue(1, age());
+        hasPolicyFailed = false;
+        if (hadFailed && !isDue) {
+            failures.clear(Failure.Kind.SNAPSHOT);
+        }
+        return isDue;
     }
 
     private boolean isBackingOff() {
@@ -467,7 +488,16 @@ public final class SnapshotScheduler {
         }
     }
 
+    /** Returns whether a halt, a restore or the member's stop has ended the attempt. The status shows those already. */
+    private boolean wasOvertaken() {
+        boolean isCancelled = job != null && job.isCancelled();
+        return isCancelled || machines.isStopped() || !machines.isCaughtUp() || !halts.isEmpty();
+    }
+
     private void finished(@Nullable Throwable failure) {
+        if (failure != null && !wasOvertaken()) {
+            failures.reportSnapshot(failure);
+        }
         releasePermit();
         job = null;
         inProgress = false;
