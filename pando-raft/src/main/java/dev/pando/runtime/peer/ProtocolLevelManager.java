@@ -108,20 +108,20 @@ public final class ProtocolLevelManager {
         return current < FeatureLevel.MACHINE_CATALOG || dueLevel() <= current;
     }
 
-    /** Returns the level that the application's state machines ask for and all members support, or else the current. */
+    /** Returns the level that the application's state machines ask for and all members support; 0 if none is due. */
     private int dueLevel() {
         int supported = Math.min(highest, node.config().wantedLevel());
         if (supported <= current || !node.isLeader()) {
-            return current;
+            return 0;
         }
         for (FollowerStatus follower : node.core().followers()) {
             supported = Math.min(supported, peers.level(follower.member()));
         }
         if (supported <= current) {
-            return current;
+            return 0;
         }
         int automatic = node.config().automaticLevel(supported);
-        return automatic >= FeatureLevel.MACHINE_VERSIONS ? automatic : current;
+        return automatic >= FeatureLevel.MACHINE_VERSIONS ? automatic : 0;
     }
 
     public void connected(MemberId member) {
