@@ -104,6 +104,10 @@ final class MappersTest {
         private long cents;
         private String secret;
 
+        long cents() {
+            return cents;
+        }
+
         @JsonIgnore
         public String getSecret() {
             return secret;
@@ -112,12 +116,12 @@ final class MappersTest {
 
     @ParameterizedTest
     @MethodSource("mappers")
-    void privateFieldIsEncodedUnlessItIsIgnored(ObjectMapper mapper) {
+    void fieldWithAnAccessorIsEncodedAndAnIgnoredOneIsNot(ObjectMapper mapper) {
         Pay pay = new Pay();
         pay.cents = 5;
         pay.secret = "s";
         Pay returned = call(mapper, Pay.class, pay, received -> received);
-        assertThat(returned.cents).isEqualTo(5);
+        assertThat(returned.cents()).isEqualTo(5);
         assertThat(returned.secret).isNull();
     }
 
@@ -131,6 +135,33 @@ final class MappersTest {
         public void setName(String name) {
             storedName = name;
         }
+    }
+
+    static final class User {
+        public String name = "a";
+        private String password = "";
+
+        public void setPassword(String password) {
+            this.password = password;
+        }
+
+        boolean accepts(String attempt) {
+            return password.equals(attempt);
+        }
+    }
+
+    record Untyped(Map<String, Object> values) implements Command<User> {}
+
+    @Test
+    void ownMapperStillHidesPrivateFieldsAndWritesTheGettersOfUntypedValues() {
+        User user = call(new ObjectMapper(), Untyped.class, new Untyped(Map.of("a", new Mean(4, 2))), untyped -> {
+            User created = new User();
+            created.name = untyped.values().toString();
+            created.setPassword("secret");
+            return created;
+        });
+        assertThat(user.name).contains("mean=2");
+        assertThat(user.accepts("secret")).isFalse();
     }
 
     @JsonIgnoreProperties("twice")

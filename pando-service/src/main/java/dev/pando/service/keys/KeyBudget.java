@@ -32,9 +32,14 @@ public final class KeyBudget {
         }
     }
 
-    /** Returns how many keys a table may have. Once the share is used up, only tables below an equal part may grow. */
+    /** Returns how many keys a table may have. The last quarter of the share is for tables below an equal part. */
     public int maxKeysOfTable() {
-        long limit = keys.get() < maxKeys ? maxKeys : maxKeys / Math.max(1, tables.get());
+        long used = keys.get();
+        int sharing = Math.max(1, tables.get());
+        if (used >= maxKeys && sharing > 1) {
+            return 1; // the lowest limit that a command can carry
+        }
+        long limit = used < maxKeys - maxKeys / 4 ? maxKeys : maxKeys / sharing;
         return (int) Math.max(1, Math.min(limit, Integer.MAX_VALUE));
     }
 }

@@ -34,6 +34,7 @@ final class Constants {
     private final Set<Class<?>> stateClasses;
     private final IdentityHashMap<Object, Constant> byValue = new IdentityHashMap<>();
     private final Map<Integer, Constant> byId = new HashMap<>();
+    private final Map<List<Object>, List<Constant>> byContent = new HashMap<>();
     private final Map<Class<?>, Constant> singletons = new HashMap<>();
 
     /**
@@ -45,13 +46,28 @@ final class Constants {
     /** @param stateClasses the application's classes and sealed types that the state can hold */
     Constants(Set<Class<?>> stateClasses) {
         this.stateClasses = stateClasses;
-        stateClasses.stream()
-                .flatMap(type -> Stream.of(type.getNestMembers()))
+        Stream<Class<?>> neighbours =
+                stateClasses.stream().map(Constants::topLevelOf).distinct().flatMap(Constants::withNested);
+        Stream.concat(stateClasses.stream(), neighbours)
                 .distinct()
                 .flatMap(Constants::staticFieldsOf)
                 .filter(field -> Modifier.isFinal(field.getModifiers()) && mayHoldState(field.getType()))
                 .sorted(Comparator.comparing(Field::toString))
-                .forEach(this::add);
+                .forEach(this::addField);
+        byId.values().stream().toList().forEach(constant -> addParts(constant.name(), constant.value(), 0));
+    }
+
+    private static Class<?> topLevelOf(Class<?> type) {
+        return type.getEnclosingClass() == null ? type : topLevelOf(type.getEnclosingClass());
+    }
+
+    private static Stream<Class<?>> withNested(Class<?> type) {
+        try {
+            return Stream.concat(
+                    Stream.of(type), Stream.of(type.getDeclaredClasses()).flatMap(Constants::withNested));
+        } catch (LinkageError e) { // a class beside the state's may need a library that is absent
+            return Stream.of(type);
+        }
     }
 
     private boolean mayHoldState(Class<?> type) {
@@ -77,10 +93,10 @@ final class Constants {
         }
     }
 
-    private void add(Field field) {
+    private void addField(Field field) {
         Class<?> owner = field.getDeclaringClass();
         boolean isUnrelated = !stateClasses.contains(owner) && !stateClasses.contains(field.getType());
-        if (isUnrelated && stateClasses.stream().noneMatch(type -> type.getNestHost() == owner)) {
+        if (isUnrelated && stateClasses.stream().noneMatch(type -> topLevelOf(type) == owner)) {
             return; // reading the field would initialize a class that the state may never use
         }
         Object value = valueOf(field);
@@ -92,7 +108,26 @@ final class Constants {
         if (!isFullContainer && !stateClasses.contains(value.getClass())) {
             return;
         }
-        String name = owner.getSimpleName() + "." + field.getName();
+        add(owner.getSimpleName() + "." + field.getName(), value);
+    }
+
+    /** The state may also refer to an object inside a constant, and that must remain the same object. */
+    private void addParts(String name, Object value, int depth) {
+        int position = 0;
+        for (Object part : depth < TrialRestore.MAX_DEPTH ? partsOf(value) : List.of()) {
+            position++;
+            if (part == null || Values.isScalar(part) || byValue.containsKey(part)) {
+                continue;
+            }
+            String partName = name + "[" + position + "]";
+            if (stateClasses.contains(part.getClass())) {
+                add(partName, part);
+            }
+            addParts(partName, part, depth + 1);
+        }
+    }
+
+    private void add(String name, Object value) {
         int id = Integer.MIN_VALUE + (int) (Fingerprint.ofText(name) >>> 35);
         while (byId.containsKey(id)) {
             id++;
@@ -101,6 +136,9 @@ final class Constants {
         Constant constant = new Constant(id, name, value, contentOf(value));
         byValue.put(value, constant);
         byId.put(id, constant);
+        byContent
+                .computeIfAbsent(constant.content(), unused -> new ArrayList<>())
+                .add(constant);
         if (isSingleton) {
             singletons.put(value.getClass(), constant);
         }
@@ -142,9 +180,7 @@ final class Constants {
         if (singleton != null && isId(id)) {
             return singleton.value(); // its fields are part of the code, like those of an enum
         }
-        List<Constant> renamed = byId.values().stream()
-                .filter(constant -> constant.content().equals(content))
-                .toList();
+        List<Constant> renamed = byContent.getOrDefault(content, List.of());
         return renamed.size() == 1 ? renamed.get(0).value() : stored;
     }
 

@@ -200,7 +200,9 @@ final class ContainerShape implements Shape {
     private @Nullable Object containerFor(String kind, @Nullable Object initial, Restore restore) {
         boolean isReusable = initial != null
                 && kind.equals(kindOf(initial))
-                && (kind.equals(LIKE_INITIAL) || kind.equals(initial.getClass().getSimpleName()));
+                && (kind.equals(LIKE_INITIAL)
+                        || (kind.equals(initial.getClass().getSimpleName())
+                                && !initial.getClass().isMemberClass()));
         Object reused = isReusable ? restore.claim(Objects.requireNonNull(initial)) : null;
         Object container = reused == null ? create(kind) : reused;
         return container != null && accepts(container) ? container : null;

@@ -31,6 +31,7 @@ final class GraphWriter {
     private boolean isInShared;
 
     private int nextId;
+    private int depth;
     private FieldPath path = new FieldPath(null, null);
 
     /** The fields that lead to a value. The path of a recursive type has each field once. */
@@ -72,6 +73,10 @@ final class GraphWriter {
     }
 
     void write(Shape shape, @Nullable Object value) throws IOException {
+        if (depth > TrialRestore.MAX_DEPTH) { // a shared value can lie deeper here than where the trial met it
+            throw TrialRestore.tooDeep(path.last);
+        }
+        depth++;
         if (value == null) {
             json.writeNull();
         } else if (shape.hasIdentity()) {
@@ -79,6 +84,7 @@ final class GraphWriter {
         } else {
             shape.write(value, this);
         }
+        depth--;
     }
 
     private void writeWithId(Shape shape, Object value) throws IOException {

@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.text.Collator;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ final class StateComparison {
 
     /** What each shared value was compared with. */
     private final IdentityHashMap<Object, Object> compared = new IdentityHashMap<>();
+
+    /** The key sets of the state's maps; null until they are needed. */
+    private @Nullable Set<Object> keySets;
 
     private @Nullable Property field;
 
@@ -154,10 +159,24 @@ final class StateComparison {
         if (isLenient && Containers.comparatorOf(restoredBacking) == null) {
             return true;
         }
-        boolean isPartOfAnother = Containers.isContainer(backing)
-                && Types.isOfJdk(backing.getClass())
-                && backing.getClass().getEnclosingClass() != null;
-        return canChange(backing) && (isPartOfAnother || trial.copies.containsKey(backing));
+        if (trial.copies.containsKey(backing)) {
+            return canChange(backing);
+        }
+        return backing instanceof Set
+                && backing.getClass().isMemberClass()
+                && keySets().contains(backing);
+    }
+
+    /** A map returns the same key set at each call. */
+    private Set<Object> keySets() {
+        if (keySets == null) {
+            keySets = Collections.newSetFromMap(new IdentityHashMap<>());
+            trial.copies.keySet().stream()
+                    .filter(value -> value instanceof Map && canChange(value))
+                    .map(Containers::keysOf)
+                    .forEach(keySets::add);
+        }
+        return keySets;
     }
 
     private void requireSameOrder(Collection<?> original, Collection<?> restored) throws IOException {
@@ -208,7 +227,7 @@ final class StateComparison {
                 field,
                 "has a comparator that may differ from the one that a restore would create. Create the collection only"
                         + " in the initializer of its field. If its order varies, let the comparator read other fields"
-                        + " through 'this'.");
+                        + " through 'this'. If it has a cache, make that transient.");
     }
 
     private IOException failure(String problem) {

@@ -46,7 +46,7 @@ final class TrialRestore extends Restore {
 
     @Nullable Object copy(Shape shape, @Nullable Object value, @Nullable Object initial) throws IOException {
         if (depth > MAX_DEPTH) {
-            throw cannotHold("is nested more than " + MAX_DEPTH + " levels deep. Keep its objects in a collection.");
+            throw tooDeep(field);
         }
         if (value == null) {
             return null;
@@ -75,7 +75,8 @@ final class TrialRestore extends Restore {
         Constants.Constant constant = constants.find(value);
         if (constant != null && constants.hasChanged(constant)) {
             throw cannotHold("holds the static object " + constant.name() + ", which has changed. A restore does not"
-                    + " change static objects, so keep that data in an object that the state creates.");
+                    + " change static objects, so keep that data in an object that the state creates."
+                    + " If the data is a cache, make it transient.");
         }
         Object copy = shape.copy(value, constant == null ? initial : null, this);
         Object restored = constant == null ? copy : value;
@@ -113,5 +114,10 @@ final class TrialRestore extends Restore {
 
     static IOException cannotHold(@Nullable Property field, String problem) {
         return new IOException((field == null ? "The state " : "The field " + field + " ") + problem);
+    }
+
+    static IOException tooDeep(@Nullable Property field) {
+        return cannotHold(
+                field, "is nested more than " + MAX_DEPTH + " levels deep. Keep its objects in a collection.");
     }
 }

@@ -1,8 +1,10 @@
 package dev.pando.service.values;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -10,49 +12,56 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerBuilder;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an application's mapper encode a class's data, as the default mapper does. A getter that only computes a value
- * is left out, and a private field that the mapper would lose is added. Every property that the mapper can both write
- * and read stays as it is, so the JSON in existing logs keeps its meaning.
+ * Makes an application's mapper encode the data of a type, as the default mapper does. A getter that only computes a
+ * value is left out. A field that the mapper would lose is added, if the class's constructor or callers can use it.
+ * Every property that the mapper can both write and read stays as it is, so the JSON in existing logs keeps its meaning.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class FieldEncoding extends SimpleModule {
     private final ObjectMapper original;
     private final boolean addsFields;
-    private final Map<Class<?>, Changes> byClass = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Changes> byClass = new HashMap<>();
 
     private record Changes(Set<String> computed, Set<Field> lost) {
         static final Changes NONE = new Changes(Set.of(), Set.of());
     }
 
     /** @param addsFields false to write only properties that the original mapper can read */
-    FieldEncoding(ObjectMapper original, boolean addsFields) {
+    FieldEncoding(JavaType root, ObjectMapper original, boolean addsFields) {
         super("pando-field-encoding");
         this.original = original;
         this.addsFields = addsFields;
+        visit(root);
         setSerializerModifier(new BeanSerializerModifier() {
             @Override
             public List<BeanPropertyWriter> changeProperties(
@@ -65,7 +74,8 @@ final class FieldEncoding extends SimpleModule {
             @Override
             public BeanSerializerBuilder updateBuilder(
                     SerializationConfig config, BeanDescription bean, BeanSerializerBuilder builder) {
-                boolean isEmptied = !builder.hasProperties() && changes(bean.getBeanClass());
+                boolean isEmptied = !builder.hasProperties()
+                        && !changesOf(bean.getBeanClass()).computed().isEmpty();
                 return isEmptied && builder.getAnyGetter() == null ? new EmptyObject(builder) : builder;
             }
         });
@@ -101,36 +111,75 @@ final class FieldEncoding extends SimpleModule {
     }
 
     private boolean isLost(AnnotatedField field) {
-        return changesOf(field.getDeclaringClass()).lost().contains(field.getAnnotated());
+        return byClass.values().stream().anyMatch(changes -> changes.lost().contains(field.getAnnotated()));
     }
 
-    /** Returns whether this module may change the JSON of a class's own properties. */
-    boolean changes(Class<?> type) {
-        return !changesOf(type).equals(Changes.NONE);
+    boolean changesAnything() {
+        return !byClass.values().stream().allMatch(Changes.NONE::equals);
     }
 
     private Changes changesOf(Class<?> type) {
-        if (Types.isOfJdk(type) || type.isEnum() || type.isArray()) {
-            return Changes.NONE;
-        }
-        return byClass.computeIfAbsent(type, this::inspect);
+        return byClass.getOrDefault(type, Changes.NONE);
     }
 
-    private Changes inspect(Class<?> raw) {
-        JavaType type = original.constructType(raw);
-        BeanDeserializerBase reader = beanReaderOf(type);
-        if (reader == null) {
-            return Changes.NONE;
+    /** Inspects the classes that Jackson reads property by property. Any other reader may need a computed property. */
+    private void visit(JavaType type) {
+        Class<?> raw = type.getRawClass();
+        if (type.hasContentType()) {
+            visit(type.getContentType());
+            return;
         }
+        if (type instanceof ResolvedRecursiveType || Types.isOfJdk(raw) || raw.isEnum()) {
+            return;
+        }
+        type.getBindings().getTypeParameters().forEach(this::visit);
+        if (byClass.containsKey(raw)) {
+            return;
+        }
+        BeanDeserializerBase reader = beanReaderOf(type);
+        byClass.put(raw, reader == null ? Changes.NONE : inspect(type, reader));
+        subclassesOf(type).map(original::constructType).forEach(this::visit);
+        if (reader != null) {
+            reader.properties().forEachRemaining(this::visitProperty);
+        }
+    }
+
+    private void visitProperty(SettableBeanProperty property) {
+        if (property.getAnnotation(JsonDeserialize.class) == null
+                && !isPositional(property.getAnnotation(JsonFormat.class))) {
+            visit(property.getType());
+        }
+    }
+
+    private static boolean isPositional(@Nullable JsonFormat format) {
+        return format != null && format.shape() == JsonFormat.Shape.ARRAY;
+    }
+
+    private Stream<Class<?>> subclassesOf(JavaType type) {
+        DeserializationConfig config = original.getDeserializationConfig();
+        AnnotatedClass annotated = config.introspectClassAnnotations(type).getClassInfo();
+        if (annotated.hasAnnotation(JsonDeserialize.class)) {
+            return Stream.empty();
+        }
+        if (type.getRawClass().isSealed()) {
+            return Stream.of(type.getRawClass().getPermittedSubclasses());
+        }
+        return original.getSubtypeResolver().collectAndResolveSubtypesByTypeId(config, annotated).stream()
+                .map(NamedType::getType);
+    }
+
+    private Changes inspect(JavaType type, BeanDeserializerBase reader) {
+        Class<?> raw = type.getRawClass();
         BeanDescription written = original.getSerializationConfig().introspect(type);
         BeanDescription read = original.getDeserializationConfig().introspect(type);
-        if (read.findAnySetterAccessor() != null) {
+        if (read.findAnySetterAccessor() != null
+                || isPositional(read.getClassAnnotations().get(JsonFormat.class))) {
             return Changes.NONE;
         }
         List<Property> unwritten = unwrittenFieldsOf(written, read);
-        Predicate<Property> isSettable = field -> reader.findProperty(field.name()) != null;
+        Predicate<Property> isParameter = field -> reader.findProperty(field.name()) instanceof CreatorProperty;
         boolean hasHiddenContainer = unwritten.stream()
-                .filter(isSettable.negate())
+                .filter(isParameter.negate())
                 .anyMatch(field -> field.type().isContainerType());
         JsonTypeInfo typeInfo = written.getClassAnnotations().get(JsonTypeInfo.class);
         Set<String> computed = new HashSet<>();
@@ -149,10 +198,19 @@ final class FieldEncoding extends SimpleModule {
                 computed.add(property.getName());
             }
         }
-        Predicate<Property> isLost =
-                mayWriteAllFields ? isSettable : isSettable.or(field -> Types.isPlainData(field.type()));
+        Predicate<Property> isLost = mayWriteAllFields ? isParameter : isParameter.or(FieldEncoding::isExposed);
         return new Changes(
                 computed, unwritten.stream().filter(isLost).map(Property::field).collect(Collectors.toSet()));
+    }
+
+    /** A private field without an accessor may be a cache or a secret, which the mapper has always left out. */
+    private static boolean isExposed(Property property) {
+        Field field = property.field();
+        boolean hasAccessor = Stream.of(field.getDeclaringClass().getDeclaredMethods())
+                .filter(method -> method.getParameterCount() == 0 && !Modifier.isPrivate(method.getModifiers()))
+                .anyMatch(method -> method.getName().equals(field.getName())
+                        && !method.getName().equals("hashCode"));
+        return hasAccessor && Types.isPlainData(property.type());
     }
 
     private static boolean isComponent(Class<?> type, BeanPropertyDefinition property) {

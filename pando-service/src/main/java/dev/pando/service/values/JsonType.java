@@ -104,8 +104,9 @@ public final class JsonType {
         if (Types.isScalar(type.getRawClass())) {
             return original;
         }
-        ObjectMapper ofFields =
-                keepingOrder(mapper).registerModule(new FieldEncoding(original, /* addsFields= */ true));
+        ObjectMapper ofFields = keepingOrder(mapper)
+                .registerModule(new FieldEncoding(
+                        original.constructType(PlainTypes.of(type)), original, /* addsFields= */ true));
         return complete(type, ofFields).copy().registerModule(new ExactDecoding());
     }
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Arrays;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +26,14 @@ public final class RequestJson {
         JavaType type = mapper.constructType(request);
         ObjectMapper own = omittingAbsentComponents(type, mapper);
         ObjectMapper complete = JsonType.complete(type, own);
-        FieldEncoding reduction = new FieldEncoding(complete, /* addsFields= */ false);
-        Set<Class<?>> parts = Types.partsWithFieldsOf(type);
-        boolean hasUnknownParts = parts.stream().anyMatch(Types::isOpen);
-        boolean mayDiffer = hasUnknownParts || parts.stream().anyMatch(reduction::changes);
+        FieldEncoding reduction = new FieldEncoding(complete.constructType(request), complete, /* addsFields= */ false);
         this.exact = JsonType.ofRequest(type, JsonType.exact(type, own));
         this.original = JsonType.ofRequest(type, complete);
-        this.reduced = mayDiffer
+        this.reduced = reduction.changesAnything()
                 ? JsonType.ofRequest(type, JsonType.keepingOrder(complete).registerModule(reduction))
                 : null;
-        this.mayBeSorted = hasUnknownParts || parts.stream().anyMatch(ExactDecoding::isSorted);
+        this.mayBeSorted = Types.partsWithFieldsOf(type).stream()
+                .anyMatch(part -> Types.isOpen(part) || ExactDecoding.isSorted(part));
     }
 
     /** A record omits its absent components, so that an old member accepts a request that does not use a new one. */

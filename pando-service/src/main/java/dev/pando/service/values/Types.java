@@ -130,6 +130,9 @@ public final class Types {
 
     /** Returns whether a type consists only of scalars, in records, arrays, optionals, lists, sets and maps. */
     static boolean isPlainData(JavaType type) {
+        if (type.isMapLikeType() && !isScalar(type.getKeyType().getRawClass())) {
+            return false;
+        }
         Set<Class<?>> containers = Set.of(Optional.class, Collection.class, List.class, Set.class, Map.class);
         return partsOf(type).stream()
                 .allMatch(part -> (isScalar(part) && part != Clock.class)

@@ -57,19 +57,24 @@ final class HeapKeysTest {
         assertThat(freeBytes).hasValue(0);
     }
 
-    @Test
-    void tablesGetEqualPartsOnlyWhileTheKeysFillTheirShare() {
-        HeapKeys small = tableOfThree();
-        HeapKeys large = new HeapKeys(budget);
-        for (int id = 0; large.size() < budget.maxKeysOfTable(); id++) {
-            large.add(new UsedKey(new UUID(0, id), 0, id, new byte[0]));
+    private HeapKeys fullTable() {
+        HeapKeys keys = new HeapKeys(budget);
+        for (int id = 0; keys.size() < budget.maxKeysOfTable(); id++) {
+            keys.add(new UsedKey(new UUID(0, id), 0, id, new byte[0]));
         }
-        assertThat(large.size()).isEqualTo(4_093);
-        assertThat(budget.maxKeysOfTable()).isEqualTo(2_048);
-        large.expire(0);
-        assertThat(budget.maxKeysOfTable()).isEqualTo(4_096);
-        small.clear();
-        tableOfThree().add(new UsedKey(new UUID(1, 0), 0, 0, new byte[0]));
+        return keys;
+    }
+
+    @Test
+    void tablesTogetherStayWithinTheShareForKeys() {
+        HeapKeys alone = fullTable();
+        assertThat(alone.size()).isEqualTo(4_096);
+        alone.clear();
+        HeapKeys small = tableOfThree();
+        assertThat(fullTable().size()).isEqualTo(3_069);
+        assertThat(fullTable().size()).isEqualTo(1_024);
+        assertThat(budget.maxKeysOfTable()).isOne();
+        small.expire(2);
         assertThat(budget.maxKeysOfTable()).isEqualTo(2_048);
     }
 }

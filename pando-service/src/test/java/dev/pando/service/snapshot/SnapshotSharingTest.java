@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A restored state has the same singletons and constants, and shares what the original shared. */
 final class SnapshotSharingTest {
     private static final List<String> DEFAULT_ROLES = List.of("reader");
+    private static final List<Seat> FRONT_ROW = List.of(new Held("mayor"));
 
     sealed interface Seat {}
 
@@ -136,5 +137,13 @@ final class SnapshotSharingTest {
             state.roles = state.ranked.names();
         });
         assertThat(restored.ranked.names()).containsExactly("a", "b").isEqualTo(restored.roles);
+    }
+
+    @Test
+    void partOfAConstantIsRestoredAsItself() throws IOException {
+        assertThat(restoredAfter(Hall::new, state -> state.seats.addAll(FRONT_ROW))
+                        .seats
+                        .get(0))
+                .isSameAs(FRONT_ROW.get(0));
     }
 }

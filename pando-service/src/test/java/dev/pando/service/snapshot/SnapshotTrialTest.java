@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
@@ -170,7 +172,7 @@ final class SnapshotTrialTest {
         Date date;
         List<Size> sizes;
         List<Integer> numbers = new ArrayList<>();
-        List<Integer> view;
+        Collection<Integer> view = Arrays.asList(1, 2);
         Map<Integer, Integer> recent;
         Queue<Integer> bounded = new ArrayBlockingQueue<>(2);
         final Set<List<Integer>> hashed = new HashSet<>();
@@ -200,7 +202,14 @@ final class SnapshotTrialTest {
     @Test
     void viewFailsTheSnapshotOnlyIfTheStateHoldsWhatItShows() throws IOException {
         assertUnwritable(Mixed::new, state -> state.view = Collections.unmodifiableList(state.numbers), "Mixed.view");
-        List<Integer> ofACopy = Collections.unmodifiableList(new ArrayList<>(List.of(1)));
+        List<Integer> ofACopy = Collections.unmodifiableList(new ArrayList<>(List.of(1, 2)).subList(0, 1));
+        assertUnwritable(
+                Mixed::new,
+                state -> {
+                    state.recent = new TreeMap<>();
+                    state.view = Collections.unmodifiableSet(state.recent.keySet());
+                },
+                "Mixed.view");
         assertThat(restoredAfter(Mixed::new, state -> state.view = ofACopy).view)
                 .containsExactly(1);
     }
