@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
  * @param version the version that was active at that entry
  * @param completed describes the migrations up to that version; null if one has not run, because it is postponed
  * @param recordedVersion the active version at the last {@link MigrationRecord} that the instance has verified, or -1
+ * @param restoredVersion the highest version whose migrations had all run in the restored snapshot, or -1
  */
 public record MigrationProgress(
-        long term, int version, @Nullable MigrationRecord completed, int recordedVersion) {
-    public static final MigrationProgress NONE = new MigrationProgress(0, 0, null, -1);
+        long term, int version, @Nullable MigrationRecord completed, int recordedVersion, int restoredVersion) {
+    public static final MigrationProgress NONE = restoredUpTo(-1);
+
+    public static MigrationProgress restoredUpTo(int version) {
+        return new MigrationProgress(0, 0, null, -1, version);
+    }
 }

@@ -45,8 +45,14 @@ final class MigrationRecorder {
         if (progress == null || progress.recordedVersion() >= version) {
             return true;
         }
+        boolean isRecorded = appendNext(machine, version, progress, machines.appliedIndex());
+        // A snapshot already protects these migrations, so commands need not wait for a leader that applies slowly.
+        return isRecorded || version <= progress.restoredVersion();
+    }
+
+    private boolean appendNext(int machine, int version, MigrationProgress progress, long appliedIndex) {
         Appended last = appended.get(machine);
-        boolean isInFlight = last != null && last.term == node.term() && last.index > machines.appliedIndex();
+        boolean isInFlight = last != null && last.term == node.term() && last.index > appliedIndex;
         if (last != null && isInFlight) {
             return last.isRecord && last.version == version;
         }

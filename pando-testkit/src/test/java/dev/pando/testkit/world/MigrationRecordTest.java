@@ -16,6 +16,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -187,5 +188,22 @@ final class MigrationRecordTest {
         cluster.runFor(10_000);
 
         assertThat(member(all.get(0)).status().commitIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void slowLeaderWhoseSnapshotCoversTheMigrationsDelaysNoCommand() {
+        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 5, release(1, DEPLOYED));
+        SimulatedMachine slow = all.get(1);
+        submit(slow);
+        cluster.await(member(slow).compactAsync());
+        deploy(List.of(slow), DEPLOYED);
+        cluster.runFor(3_000);
+        slow.spendInStateMachine(Duration.ofSeconds(8).toNanos());
+        cluster.await(
+                member(all.get(0)).transferLeadershipAsync(member(slow).self().id()));
+
+        long waitMs = cluster.millisUntil(member(all.get(2)).machine(TYPE).submitAsync(0L));
+
+        assertThat(waitMs).isLessThan(500);
     }
 }

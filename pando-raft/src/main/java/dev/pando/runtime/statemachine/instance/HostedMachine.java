@@ -386,7 +386,8 @@ public final class HostedMachine<C, R> {
         }
         boolean isPostponed = migration.stream().anyMatch(next -> next <= version);
         MigrationRecord completed = isPostponed ? null : new MigrationRecord(checksum);
-        migrationProgress = new MigrationProgress(timer.term(), version, completed, recordedVersion);
+        migrationProgress =
+                new MigrationProgress(timer.term(), version, completed, recordedVersion, before.restoredVersion());
     }
 
     /** Returns null if the state machine has no checksum of its migrations. Called by any thread. */
@@ -417,7 +418,8 @@ public final class HostedMachine<C, R> {
         boolean hasChecksum = call(
                 MachineCall.CHECK_MIGRATIONS,
                 () -> Failures.callApplication(() -> machine.migrationChecksum().isPresent()));
-        migrationProgress = hasChecksum ? MigrationProgress.NONE : null;
+        int restoredVersion = isRestored ? migration.orElse(Integer.MAX_VALUE) - 1 : -1;
+        migrationProgress = hasChecksum ? MigrationProgress.restoredUpTo(restoredVersion) : null;
     }
 
     private OptionalInt askForMigration() {
