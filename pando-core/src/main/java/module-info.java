@@ -11,6 +11,7 @@ module dev.pando.core {
             dev.pando,
             dev.pando.http,
             dev.pando.service,
+            dev.pando.sqlite,
             dev.pando.storage,
             dev.pando.testkit;
 }

@@ -1,6 +1,7 @@
 package dev.pando.sqlite;
 
 import dev.pando.CommandContext;
+import dev.pando.core.feature.FeatureLevel;
 
 /** The behaviour of a handler's connection. A log entry always replays with the edition of its protocol level. */
 enum Edition {
@@ -13,9 +14,7 @@ enum Edition {
     /** From level 5 on. A handler has a {@link NestedTransaction}, and a batch fails like a single statement. */
     CURRENT;
 
-    private static final int CURRENT_LEVEL = 5;
-
     static Edition of(CommandContext context) {
-        return context.protocolLevel() >= CURRENT_LEVEL ? CURRENT : ORIGINAL;
+        return context.protocolLevel() >= FeatureLevel.SERVICE_OUTCOMES ? CURRENT : ORIGINAL;
     }
 }

@@ -12,6 +12,9 @@ final class NestedTransaction {
     private static final long NO_MARK = 0;
     private static final String ABANDONED = "The handler began a transaction, changed the database, and closed the"
             + " connection without ending that transaction. Call commit() or rollback() before close().";
+    private static final String UNCOMMITTED =
+            "A MyBatis session changed the database, and was closed without commit() or"
+                    + " rollback(). Call one of them, or use MyBatis's ManagedTransactionFactory.";
 
     final ReturningResults returning = new ReturningResults();
 
@@ -35,6 +38,9 @@ final class NestedTransaction {
 
     /** Whether a statement that may write has run since the last begin, commit or rollback. */
     private boolean isDirty;
+
+    /** Whether SQL has failed since the last statement that may write began. */
+    private boolean hasFailed;
 
     /**
      * Whether the connection was closed in a dirty transaction. That is a rollback in plain JDBC, but a library may
@@ -65,7 +71,12 @@ final class NestedTransaction {
         if (!isOn) {
             begin();
             state = State.MANUAL;
-        } else if (state == State.MANUAL) {
+            return;
+        }
+        if (state != State.MANUAL || isDirty) {
+            apply(Libraries.omittedByJdbi());
+        }
+        if (state == State.MANUAL) {
             requireNotAbandoned();
             if (isDirty) {
                 commit();
@@ -99,13 +110,20 @@ final class NestedTransaction {
 
     private void commit() throws SQLException {
         release(beginMark);
-        release(commitMark);
         beginMark = NO_MARK;
-        commitMark = newMark();
+        // JDBI's callbacks join a surrounding transaction, so the handler can still roll their work back.
+        if (!Libraries.isJdbiCallback()) {
+            release(commitMark);
+            commitMark = newMark();
+        }
         ended();
     }
 
     private void rollback() throws SQLException {
+        if (isDirty && !hasFailed && Libraries.isMyBatisClosing()) {
+            // The original edition commits this work, so the handler may be about to report success.
+            throw new SQLException(UNCOMMITTED);
+        }
         returning.endAll();
         if (!isOpen()) {
             beginMark = NO_MARK; // the rollback goes further back, and removes that savepoint
@@ -149,6 +167,11 @@ final class NestedTransaction {
 
     void markDirty() {
         isDirty = true;
+        hasFailed = false;
+    }
+
+    void markFailed() {
+        hasFailed = true;
     }
 
     void connectionClosed() {

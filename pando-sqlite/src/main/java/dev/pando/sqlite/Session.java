@@ -142,9 +142,9 @@ final class Session {
                 throw forbidden(objection);
             }
             mayHaveChangedSchema |= SqlRules.mayChangeSchema(statement);
-            if (rules == SqlRules.MIGRATION) {
-                migrationSql.add(statement);
-            }
+        }
+        if (rules == SqlRules.MIGRATION) {
+            migrationSql.add(sql);
         }
         return sql.text();
     }
@@ -177,7 +177,7 @@ final class Session {
 
     boolean isAutoCommit() throws SQLException {
         requireUsable();
-        return edition == Edition.CURRENT && !transaction.isOpen() && TransactionManagers.isCaller();
+        return edition == Edition.CURRENT && !transaction.isOpen() && Libraries.needsAutoCommit();
     }
 
     void abort() throws SQLException {
@@ -227,6 +227,7 @@ final class Session {
      * @param sql the SQL that the failed call had to compile
      */
     SQLException failed(SQLException error, List<HandlerSql> sql) {
+        transaction.markFailed();
         SQLException original = error;
         boolean mayReject = true;
         if (error instanceof BatchUpdateException && error.getCause() instanceof SQLException ofEntry) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.mapping.Environment;
@@ -18,7 +19,9 @@ import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
+import org.apache.ibatis.transaction.TransactionFactory;
 import org.apache.ibatis.transaction.jdbc.JdbcTransactionFactory;
+import org.apache.ibatis.transaction.managed.ManagedTransactionFactory;
 import org.jdbi.v3.core.Jdbi;
 import org.jooq.SQLDialect;
 import org.jooq.impl.DSL;
@@ -92,12 +95,16 @@ final class LibrariesTest {
                 .executeWithoutResult(status -> new JdbcTemplate(source).batchUpdate(statements));
     }
 
-    private static void myBatis(Connection connection, String... statements) {
+    private static SqlSession openSession(
+            Connection connection, TransactionFactory transactions, ExecutorType executor) {
         DataSource source = new SingleConnectionDataSource(connection, true);
-        Configuration configuration = new Configuration(new Environment("test", new JdbcTransactionFactory(), source));
+        Configuration configuration = new Configuration(new Environment("test", transactions, source));
         configuration.addMapper(Mapper.class);
-        try (SqlSession session =
-                new SqlSessionFactoryBuilder().build(configuration).openSession(ExecutorType.BATCH, connection)) {
+        return new SqlSessionFactoryBuilder().build(configuration).openSession(executor, connection);
+    }
+
+    private static void myBatis(Connection connection, String... statements) {
+        try (SqlSession session = openSession(connection, new JdbcTransactionFactory(), ExecutorType.BATCH)) {
             List.of(statements).forEach(session.getMapper(Mapper.class)::run);
             session.commit();
         }
@@ -144,6 +151,80 @@ final class LibrariesTest {
     @Test
     void jdbiJoinsTheCommandsTransactionAtLevelFour() throws Exception {
         db.atLevel(4).update(c -> catchThrowable(() -> jdbi(c, insert(1), insert(1))));
+
+        assertThat(db.query("SELECT n FROM t")).isEqualTo("1");
+    }
+
+    private void insertWithMyBatis(int n, TransactionFactory transactions, Consumer<SqlSession> then) throws Exception {
+        db.run(c -> {
+            try (SqlSession session = openSession(c, transactions, ExecutorType.SIMPLE)) {
+                session.getMapper(Mapper.class).run(insert(n));
+                then.accept(session);
+            }
+        });
+    }
+
+    @Test
+    void myBatisSessionWithoutACommitNeverLosesAnAcknowledgedWrite() throws Exception {
+        db.atLevel(4);
+        insertWithMyBatis(1, new JdbcTransactionFactory(), session -> {});
+        insertWithMyBatis(2, new ManagedTransactionFactory(), session -> {});
+        db.atLevel(5);
+        insertWithMyBatis(3, new ManagedTransactionFactory(), session -> {});
+
+        assertThatThrownBy(() -> insertWithMyBatis(4, new JdbcTransactionFactory(), session -> {}))
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessageContaining("commit()");
+        assertThat(db.query("SELECT n FROM t ORDER BY n")).isEqualTo("1 2 3");
+    }
+
+    @Test
+    void myBatisSessionThatRollsBackOrThrowsKeepsItsOutcome() throws Exception {
+        RuntimeException declared = new IllegalStateException("declined");
+
+        insertWithMyBatis(1, new JdbcTransactionFactory(), SqlSession::rollback);
+        Throwable thrown = catchThrowable(() -> insertWithMyBatis(2, new JdbcTransactionFactory(), session -> {
+            throw declared;
+        }));
+
+        assertThat(thrown).isSameAs(declared);
+        assertThat(db.query("SELECT n FROM t")).isEmpty();
+    }
+
+    @Test
+    void jdbiHandleCommitsAndRollsBackWithoutABegin() throws Exception {
+        db.run(c -> Jdbi.create(c).useHandle(handle -> {
+            handle.execute(insert(1));
+            handle.rollback();
+            handle.execute(insert(2));
+            handle.commit();
+            handle.execute(insert(3));
+            handle.rollback();
+            handle.execute(insert(4));
+        }));
+
+        assertThat(db.query("SELECT n FROM t ORDER BY n")).isEqualTo("2 4");
+    }
+
+    @Test
+    void rollbackOfTheHandlerAlsoUndoesJdbiCallbacks() throws Exception {
+        db.run(c -> {
+            rows(c, insert(1), "COMMIT", insert(2));
+            jdbi(c, insert(3));
+            c.rollback();
+        });
+
+        assertThat(db.query("SELECT n FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void jdbiHandleRollsBackATransactionThatBeganOnItsConnection() throws Exception {
+        db.run(c -> Jdbi.create(c).useHandle(handle -> {
+            handle.execute(insert(1));
+            c.setAutoCommit(false);
+            handle.execute(insert(2));
+            handle.rollback();
+        }));
 
         assertThat(db.query("SELECT n FROM t")).isEqualTo("1");
     }

@@ -119,10 +119,36 @@ final class MigrationsTest {
         long deployed = checksumOfCode("a", ADD);
 
         assertThat(checksumOfCode("a", "SELECT 'never runs'")).isEqualTo(deployed);
-        assertThat(checksumOfCode("b", "SELECT 1; " + ADD.toLowerCase(Locale.ROOT)))
+        assertThat(checksumOfCode("b", "SELECT 1; alter table t add column m; update t set m = n*2"))
                 .isEqualTo(deployed);
         assertThat(checksumOfCode("c", ADD + "; DELETE FROM c")).isNotEqualTo(deployed);
-        assertThat(checksumOfCode("d", ADD.replace("m;", "m DEFAULT 1;"))).isNotEqualTo(deployed);
+        assertThat(checksumOfCode("d", ADD.replace("m;", "m DEFAULT 1;")))
+                .isNotEqualTo(checksumOfCode("e", ADD.replace("m;", "m DEFAULT 2;")));
+    }
+
+    @Test
+    void checksumOfAMigrationInJavaCoversTheValuesAndOperatorsOfConstantSql() throws Exception {
+        List<Long> checksums = List.of(
+                checksumOfCode("a", "DELETE FROM t WHERE id < 1 OR n = 'a'"),
+                checksumOfCode("b", "DELETE FROM t WHERE id < 20 OR n = 'a'"),
+                checksumOfCode("c", "DELETE FROM t WHERE id > 1 OR n = 'a'"),
+                checksumOfCode("d", "DELETE FROM t WHERE id < 1 OR n = 'b'"));
+
+        assertThat(checksums).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a1 SET id = 1, n = 5",
+                "a27 SET n = 5, id = 1",
+                "a1 SET n = -7, id = 1",
+                "a1 SET n = NULL, id = 1"
+            })
+    void checksumOfGeneratedSqlIgnoresWhatMayDifferBetweenRuns(String rest) throws Exception {
+        String update = "UPDATE t AS ";
+
+        assertThat(checksumOfCode("a", update + rest)).isEqualTo(checksumOfCode("b", update + "a1 SET n = 5, id = 1"));
     }
 
     private long checksumOfCode(String directory, String sql) throws Exception {
