@@ -64,7 +64,8 @@ final class SnapshotTrialTest {
     @Test
     void capturedVariableMayBeUnchangedOrAlsoInAField() throws IOException {
         LongSupplier restored = restoredAfter(
-                () -> counterWith(new ArrayList<>(List.of(5L)), new ArrayList<>()), LongSupplier::getAsLong);
+                () -> counterWith(new ArrayList<>(List.of(5L)), new ArrayList<>()),
+                state -> assertThat(state.getAsLong()).isEqualTo(5));
         assertThat(restored.getAsLong()).isEqualTo(10);
     }
 
