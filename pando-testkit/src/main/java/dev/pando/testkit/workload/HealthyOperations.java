@@ -56,7 +56,7 @@ final class HealthyOperations {
         // catch any message that blames a state machine or a session, whichever code wrote it.
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
         boolean isCausedByMistake = cause instanceof MachineHaltedException halted
-                ? !isOwnHalt(type, halted.index())
+                ? !isOwnHalt(type, halted.index()) && !isHaltByDiskFault(String.valueOf(halted.getMessage()))
                 : (cause instanceof NotDoneException && message.contains("state machine"))
                         || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, cause));
         // A concurrent read fails when a snapshot replaces its state machine.
@@ -68,6 +68,11 @@ final class HealthyOperations {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }
+    }
+
+    /** Returns whether a halt's message reports an injected disk failure. That halt lasts until the member stops. */
+    static boolean isHaltByDiskFault(String message) {
+        return message.contains("the record of applied commands could not be written") && message.contains("Injected:");
     }
 
     /** A halt may stop all commands, but only once the log has outgrown the smallest limit. */

@@ -124,7 +124,7 @@ final class MachineOperator {
         private void handle(MachineStatus halted) {
             reached.reached(Situation.MACHINES_HALTED);
             rules.checkHalted(host, member, halted);
-            if (defects.explainsHalt(halted.trouble())) {
+            if (defects.explainsHalt(halted.trouble()) || HealthyOperations.isHaltByDiskFault(halted.trouble())) {
                 return;
             }
             if (halted.name().equals(TallyMachine.LOCAL.name())) {

@@ -3,6 +3,7 @@ package dev.pando.testkit.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Alarm;
+import dev.pando.MachineHaltedException;
 import dev.pando.MemberEvent;
 import dev.pando.RaftOptions;
 import dev.pando.Readiness;
@@ -16,6 +17,8 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.plan.PlanGenerator;
 import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.workload.TallyMachine.Action;
+import dev.pando.testkit.workload.TallyMachine.Command;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
@@ -23,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** Gives the simulated operator scripted troubles, in a cluster of three voters without other faults. */
+/** Gives the simulated operator and its checks scripted troubles, in a cluster of three voters without other faults. */
 final class MachineOperatorTest implements Cluster.Host {
     private static final long SECOND = 1_000_000_000;
 
@@ -58,6 +61,37 @@ final class MachineOperatorTest implements Cluster.Host {
         world.time().runFor(10 * SECOND);
 
         assertAllServe();
+    }
+
+    @Test
+    void haltBecauseOfAnInjectedWriteFailureIsNoViolation() {
+        SimulatedMachine host = cluster.running().get(2);
+        LocalMember member = host.member();
+        member.machine(TallyMachine.FRAGILE).submitAsync(new Command(Action.POISON, 1, /* delayMs= */ 0));
+        member.machine(TallyMachine.FRAGILE).submitAsync(new Command(Action.COUNT, 2, /* delayMs= */ 0));
+        world.time().runFor(SECOND);
+
+        // After a skip, the member updates its record of applied commands.
+        host.stallLogFor(2 * SECOND); // so that the next write is not the log's
+        host.disk().failWrite(1);
+        cluster.noteFailing(host);
+        member.skipAsync(MachineOperator.haltedOn(member).get(0).haltedIndex());
+        world.time().runFor(3 * SECOND);
+
+        String halt = MachineOperator.haltedOn(member).get(0).trouble();
+        assertThat(halt).contains("record of applied commands");
+        mistakes.checkFailure(host, new MachineHaltedException(halt, history.committedIndex()));
+        assertThat(violations).isEmpty();
+        assertThat(host.member()).isNull();
+    }
+
+    @Test
+    void sameHaltWithoutAnInjectedFailureIsAViolation() {
+        String message = "It is halted, because the record of applied commands could not be written: a bug.";
+
+        mistakes.checkFailure(cluster.leader(), new MachineHaltedException(message, /* index= */ 1));
+
+        assertThat(violations).extracting(Violation::what).containsExactly(HealthyOperations.NAME);
     }
 
     private void assertAllServe() {
