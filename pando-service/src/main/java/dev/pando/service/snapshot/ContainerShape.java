@@ -121,8 +121,11 @@ final class ContainerShape implements Shape {
         if (container == null
                 || (kind.equals(LIKE_INITIAL) && !(isLike(value, initial) && canBeFilled(value.getClass())))) {
             String what = value.getClass().getName() + (comparatorOf(value) == null ? "" : " with a comparator");
-            throw trial.cannotHold("holds a " + what + ", which a restore cannot create. Use a standard collection in"
-                    + " its natural order, or create this one in the initializer of its own field.");
+            String remedy = canBeFilled(value.getClass())
+                    ? "Create it in the initializer of a field. If a record or another collection holds it, wrap it in a class"
+                            + " with such a field."
+                    : "Use a standard collection with the same order. Handlers need no synchronization.";
+            throw trial.cannotHold("holds a " + what + ", which a restore cannot create. " + remedy);
         }
         List<@Nullable Object> contents =
                 new ArrayList<>(Containers.keysOf(value).size() * shapes.size());

@@ -225,9 +225,9 @@ final class StateComparison {
     private static IOException otherComparator(Property field) {
         return TrialRestore.cannotHold(
                 field,
-                "has a comparator that may differ from the one that a restore would create. Create the collection only"
-                        + " in the initializer of its field. If its order varies, let the comparator read other fields"
-                        + " through 'this'. If it has a cache, make that transient.");
+                "has a comparator that may differ from the one that a restore would create. Keep the comparator in one"
+                        + " constant. If its order varies, let it read other fields through 'this'. If it has a cache, make"
+                        + " that transient.");
     }
 
     private IOException failure(String problem) {

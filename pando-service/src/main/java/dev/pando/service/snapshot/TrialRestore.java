@@ -55,7 +55,8 @@ final class TrialRestore extends Restore {
         try {
             return shape.hasIdentity() ? copyOnce(shape, value, initial) : shape.copy(value, initial, this);
         } catch (RuntimeException e) {
-            IOException failure = cannotHold("cannot be restored. " + e.getMessage());
+            IOException failure = cannotHold("cannot be restored. " + e.getMessage()
+                    + " A restore calls the constructors again, so check values before you call them.");
             failure.initCause(e);
             throw failure;
         } finally {
