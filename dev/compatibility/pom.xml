@@ -40,23 +40,15 @@
       <artifactId>pando-rocksdb</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- These three only order the build: with the above and all dependencies, they are what the gate checks. -->
-    <dependency>
-      <groupId>dev.pando</groupId>
-      <artifactId>pando-lab</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-sqlite</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <!-- These two only order the build: with the above and all dependencies, they are what the gate checks. -->
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-lab</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -119,6 +111,17 @@
             <configuration>
               <includeArtifactIds>rocksdbjni</includeArtifactIds>
               <outputFile>${project.build.directory}/rocksdb-path</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>sqlite-path</id>
+            <phase>package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>sqlite-jdbc</includeArtifactIds>
+              <outputFile>${project.build.directory}/sqlite-path</outputFile>
             </configuration>
           </execution>
           <execution>

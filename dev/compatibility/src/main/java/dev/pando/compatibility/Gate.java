@@ -12,6 +12,7 @@ import dev.pando.compatibility.mistakes.MixedLogCheck;
 import dev.pando.compatibility.storage.AccessFileCheck;
 import dev.pando.compatibility.storage.ClusterDataCheck;
 import dev.pando.compatibility.storage.FleetDataCheck;
+import dev.pando.compatibility.storage.ServiceDataCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
 import dev.pando.compatibility.surface.SurfaceCheck;
 import dev.pando.compatibility.upgrade.AccessUpgradeCheck;
@@ -23,6 +24,7 @@ import dev.pando.compatibility.upgrade.MixedResultsCheck;
 import dev.pando.compatibility.upgrade.PolicyUpgradeCheck;
 import dev.pando.compatibility.upgrade.RocksUpgradeCheck;
 import dev.pando.compatibility.upgrade.RollingOptionsCheck;
+import dev.pando.compatibility.upgrade.ServiceUpgradeCheck;
 import dev.pando.compatibility.upgrade.UpgradeCheck;
 import dev.pando.compatibility.upgrade.VersionUpgradeCheck;
 import dev.pando.compatibility.upgrade.WitnessUpgradeCheck;
@@ -108,6 +110,7 @@ public final class Gate implements Callable<Integer> {
         Map<String, Check> checks = new LinkedHashMap<>(); // the slowest first
         checks.put("upgrade-fleet", new FleetUpgradeCheck());
         checks.put("upgrade-hosts", new HostUpgradeCheck());
+        checks.put("upgrade-services", new ServiceUpgradeCheck());
         checks.put("upgrade-map", new UpgradeCheck(new MapWorkload()));
         checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
         checks.put("upgrade-access", new AccessUpgradeCheck());
@@ -118,6 +121,7 @@ public final class Gate implements Callable<Integer> {
         checks.put("fleet-data", FleetDataCheck.ofMetadata());
         checks.put("surface", new SurfaceCheck());
         checks.put("stored-data", new StoredDataCheck());
+        checks.put("service-data", new ServiceDataCheck());
         checks.put("cluster-data", new ClusterDataCheck());
         checks.put("host-data", new HostDataCheck());
         checks.put("mixed-results", new MixedResultsCheck());

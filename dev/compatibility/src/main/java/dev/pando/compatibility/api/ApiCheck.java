@@ -61,7 +61,7 @@ public final class ApiCheck implements Check {
     }
 
     private static List<String> classPath(Build build) throws IOException {
-        return Stream.of(build.publishedJars(), List.of(build.cliJar()), build.rocksDbJars())
+        return Stream.of(build.publishedJars(), List.of(build.cliJar()), build.serviceAndStoreJars())
                 .flatMap(List::stream)
                 .distinct()
                 .map(Object::toString)

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The jars of one version of Pando: {@code pando.jar}, the published jars in {@code lib/}, and from 0.3 on the
- * {@code rocksdbjni.jar} that it depends on.
+ * The jars of one version of Pando: {@code pando.jar}, the published jars in {@code lib/}, and the drivers that it
+ * depends on: {@code rocksdbjni.jar} from 0.3 on, and {@code sqlite-jdbc.jar} from 0.5 on.
  */
 public record Build(Path directory) {
     private static final String CURRENT = "current";
@@ -51,12 +51,14 @@ public record Build(Path directory) {
         }
     }
 
-    /** Returns {@code pando-rocksdb} and RocksDB with its native library, or nothing if this build has neither. */
-    public List<Path> rocksDbJars() throws IOException {
-        return publishedJars().stream()
-                .filter(jar -> jar.getFileName().toString().startsWith("pando-rocksdb-"))
-                .flatMap(jar -> Stream.of(jar, directory.resolve("rocksdbjni.jar")))
-                .toList();
+    /** Returns the jars of services, RocksDB and SQLite that this build has. The CLI's jar contains none of them. */
+    public List<Path> serviceAndStoreJars() throws IOException {
+        Stream<Path> modules = publishedJars().stream()
+                .filter(jar -> jar.getFileName().toString().matches("pando-(rocksdb|service|sqlite)-.*"));
+        Stream<Path> drivers = Stream.of("rocksdbjni.jar", "sqlite-jdbc.jar")
+                .map(directory::resolve)
+                .filter(Files::exists);
+        return Stream.concat(modules, drivers).toList();
     }
 
     public String mainClass() throws IOException {

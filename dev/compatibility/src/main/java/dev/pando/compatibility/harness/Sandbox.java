@@ -54,7 +54,7 @@ public final class Sandbox implements AutoCloseable {
         overrides.forEach(override -> classPath.add(override.toString()));
         classPath.add(build.cliJar().toString());
         classPath.add(location(main).toString());
-        build.rocksDbJars().forEach(jar -> classPath.add(jar.toString()));
+        build.serviceAndStoreJars().forEach(jar -> classPath.add(jar.toString()));
         List<String> launch = List.of("-cp", String.join(File.pathSeparator, classPath), main.getName());
         return java(build, main.getSimpleName(), launch, arguments);
     }

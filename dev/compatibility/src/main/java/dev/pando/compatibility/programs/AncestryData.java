@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * A program that checks whether one build honours the record of a recovery that another build has made. Arguments:
- * {@code write} or {@code read}, and the scenario's directory.
+ * {@code write}, {@code write-given-up} or {@code read}, and the scenario's directory. From 0.5 on, a recovery gives up
+ * the old cluster only by a declaration, which {@code write-given-up} makes.
  *
  * <p>The writer recovers one of three members. The second member returns and is displaced, and the third stays away.
  * The reader must keep the second member stopped. The third member then returns, and only the recovered member's stored
@@ -41,17 +42,21 @@ public final class AncestryData {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         AncestryData data = new AncestryData(Path.of(arguments[1]));
         switch (arguments[0]) {
-            case "write" -> data.write();
+            case "write" -> data.write(/* givesUpOldCluster= */ false);
+            case "write-given-up" -> data.write(/* givesUpOldCluster= */ true);
             case "read" -> data.read();
             default -> throw new IllegalArgumentException("Unknown action: " + arguments[0]);
         }
     }
 
-    private void write() throws IOException, InterruptedException {
+    private void write(boolean givesUpOldCluster) throws IOException, InterruptedException {
         List<String> addresses = formOldCluster();
         Files.write(addressFile(), addresses);
         ClusterId cluster;
         try (Recovery recovery = survivor().recovery()) {
+            if (givesUpOldCluster) {
+                recovery.giveUpOldCluster();
+            }
             cluster = recovery.run().cluster();
         }
         Member recovered = resumeSurvivor(addresses.get(0));

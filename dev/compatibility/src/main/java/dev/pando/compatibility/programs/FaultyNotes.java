@@ -35,6 +35,11 @@ final class FaultyNotes implements StateMachine<String, String> {
     /** Submits a command that causes a halt, and returns the halt's index. */
     static long halt(Member member, String command) throws InterruptedException {
         var unused = member.machine(TYPE).submitAsync(command);
+        return awaitHalt(member);
+    }
+
+    /** Waits until any state machine has halted, and returns the halt's index. */
+    static long awaitHalt(Member member) throws InterruptedException {
         StoredData.await("a halt", () -> haltedIndex(member) > 0);
         return haltedIndex(member);
     }

@@ -17,14 +17,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * scenario's directory.
  *
  * <p>{@code write} leaves a snapshot, a compacted log, and commands of every state machine after the snapshot. For the
- * sets {@code level-3} and {@code on-disk}, it also leaves a backup. {@code write-log-only} takes no snapshot.
- * {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
+ * sets {@code level-3}, {@code on-disk} and {@code services}, it also leaves a backup. {@code write-log-only} takes no
+ * snapshot. {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
  */
 public final class RecipeData {
     /** A snapshot follows each round but the last. Only the second snapshot lets the member compact its log. */
     static final int LAST_ROUND = 2;
 
-    private static final Set<String> SETS_WITH_BACKUP = Set.of("level-3", "on-disk");
+    private static final Set<String> SETS_WITH_BACKUP = Set.of("level-3", "on-disk", "services");
 
     private RecipeData() {}
 
@@ -72,6 +72,7 @@ public final class RecipeData {
                         new ConfirmationSample(directory.resolve("confirmations")));
             case "halts" -> List.of(new HaltSample());
             case "on-disk" -> List.of(new FilesSample(), new RocksSample());
+            case "services" -> List.of(new ServicesSample());
             default -> throw new IllegalArgumentException("Unknown set: " + set);
         };
     }

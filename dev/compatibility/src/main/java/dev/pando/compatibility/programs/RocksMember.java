@@ -1,49 +1,18 @@
 package dev.pando.compatibility.programs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A member with the state machine of {@link RocksSample}. Arguments: {@code start}, {@code join} or {@code resume}, the
- * data directory, the address to listen on, and for a join a member's address.
- *
- * <p>Prints its address, and then runs one request for each line of standard input. Each response ends with
- * {@link #DONE}. The member closes when standard input ends.
- */
+/** A member with the state machine of {@link RocksSample}. {@link MemberRequests} describes its arguments and output. */
 public final class RocksMember {
-    public static final String DONE = "done";
-
     private RocksMember() {}
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         RocksSample sample = new RocksSample();
-        RaftOptions options = sample.register(StoredData.options(Path.of(args[1])));
-        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        try (Member member = open(options, args)) {
-            System.out.println(member.self().address());
-            for (String request = requests.readLine(); request != null; request = requests.readLine()) {
-                respond(request, member, sample).forEach(System.out::println);
-                System.out.println(DONE);
-            }
-        }
-    }
-
-    private static Member open(RaftOptions options, String[] args) {
-        String action = args[0];
-        String listen = args[2];
-        return switch (action) {
-            case "start" -> options.start(listen);
-            case "join" -> options.join(listen, args[3]);
-            case "resume" -> options.resume(listen);
-            default -> throw new IllegalArgumentException("Unknown action: " + action);
-        };
+        RaftOptions options = sample.register(MemberRequests.options(args));
+        MemberRequests.serve(options, args, (request, member) -> respond(request, member, sample));
     }
 
     private static List<String> respond(String request, Member member, RocksSample sample) {
@@ -53,18 +22,6 @@ public final class RocksMember {
                 yield sample.acknowledged();
             }
             case "read" -> sample.read(member);
-            case "compact" -> {
-                member.compactAsync().join();
-                yield List.of();
-            }
-            case "lead" -> {
-                member.transferLeadership(member.self().id());
-                yield List.of();
-            }
-            case "events" ->
-                member.status().events().stream()
-                        .map(event -> event.kind().name())
-                        .toList();
             default -> throw new IllegalArgumentException("Unknown request: " + request);
         };
     }

@@ -12,11 +12,6 @@ import java.util.List;
 public final class ClusterDataCheck implements Check {
     private static final String SINCE = "0.4";
 
-    private static final List<Scenario> SCENARIOS = List.of(
-            new Scenario("witness", SINCE, WitnessData.class, "write", List.of("read", "recover")),
-            new Scenario("ancestry", SINCE, AncestryData.class, "write", List.of("read")),
-            new Scenario("divergence", SINCE, DivergenceData.class, "write", List.of("read")));
-
     @Override
     public boolean appliesTo(Build release) {
         return release.isAtLeast(SINCE);
@@ -29,6 +24,11 @@ public final class ClusterDataCheck implements Check {
 
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws InterruptedException {
-        return Scenario.runAll(SCENARIOS, release, current, sandbox);
+        String writeAncestry = release.isAtLeast("0.5") ? "write-given-up" : "write";
+        List<Scenario> scenarios = List.of(
+                new Scenario("witness", SINCE, WitnessData.class, "write", List.of("read", "recover")),
+                new Scenario("ancestry", SINCE, AncestryData.class, writeAncestry, List.of("read")),
+                new Scenario("divergence", SINCE, DivergenceData.class, "write", List.of("read")));
+        return Scenario.runAll(scenarios, release, current, sandbox);
     }
 }

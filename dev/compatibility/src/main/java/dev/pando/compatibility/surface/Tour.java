@@ -51,6 +51,9 @@ final class Tour {
             new AccessTour(commands, surface).run();
             new RecoveryTour(commands, surface).run();
         }
+        if (build.isAtLeast("0.5")) {
+            new AlarmTour(commands).run();
+        }
     }
 
     /** Visits hosts, and the other commands that the first release lacks. */
@@ -102,6 +105,10 @@ final class Tour {
         commands.client(via, 0, "groups", "wait-to-stop", drained.address());
         drained.process().kill();
         commands.client(via, 0, "groups", "remove-host", drained.address());
+        if (build.isAtLeast("0.5")) {
+            commands.client(via, 0, "groups", "dismiss-alarm");
+            commands.client(via, 0, "groups", "give-up-old");
+        }
     }
 
     private RunningHost host(String name) throws IOException, InterruptedException {

@@ -2,15 +2,12 @@ package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
-import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
-import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.RocksMember;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -25,17 +22,18 @@ public final class RocksUpgradeCheck implements Check {
 
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
-        Node first = Node.launch(sandbox, release, "start", "first", RunningMember.ANY_PORT);
-        Node second = joinFromCheckpoint(sandbox, current, "second", first, List.of(first));
+        MemberProcess first = launch(sandbox, release, "start", "first", RunningMember.ANY_PORT);
+        MemberProcess second = joinFromCheckpoint(sandbox, current, "second", first, List.of(first));
+        // The leader names its only follower as the source of the checkpoint.
+        MemberProcess third = joinFromCheckpoint(sandbox, release, "third", first, List.of(first, second));
         second.request("lead");
-        Node third = joinFromCheckpoint(sandbox, release, "third", second, List.of(first, second));
 
         int items = 0;
         for (Build build : List.of(current, release)) {
             third.request("compact");
             third.process().finishSuccessfully();
             first.request("write");
-            third = Node.launch(sandbox, build, "resume", third.name(), third.address());
+            third = launch(sandbox, build, "resume", third.name(), third.address());
             items = writeAndCompare(List.of(first, second, third));
         }
         return new Result("2 joins from a checkpoint, " + items + " stored items", List.of());
@@ -45,48 +43,34 @@ public final class RocksUpgradeCheck implements Check {
      * Adds a member, and checks that it receives a checkpoint. All members compact their logs first, so that none of
      * them can send the joiner the start of the log.
      */
-    private static Node joinFromCheckpoint(Sandbox sandbox, Build build, String name, Node leader, List<Node> members)
+    private static MemberProcess joinFromCheckpoint(
+            Sandbox sandbox, Build build, String name, MemberProcess leader, List<MemberProcess> members)
             throws IOException, InterruptedException {
         writeAndCompare(members);
-        for (Node member : members) {
+        for (MemberProcess member : members) {
             member.request("compact");
         }
         members.get(0).request("write");
-        Node joiner = Node.launch(sandbox, build, "join", name, RunningMember.ANY_PORT, leader.address());
+        MemberProcess joiner = launch(sandbox, build, "join", name, RunningMember.ANY_PORT, leader.address());
         writeAndCompare(Stream.concat(members.stream(), Stream.of(joiner)).toList());
-        List<String> events = joiner.request("events");
-        if (!events.contains("SNAPSHOT_RECEIVED")) {
-            throw new IOException(joiner.process().describe("joined without receiving a checkpoint"));
-        }
+        joiner.expectReceivedSnapshot();
         return joiner;
     }
 
     /** Writes through the first member, and fails unless each member then has exactly what was acknowledged. */
-    private static int writeAndCompare(List<Node> members) throws IOException, InterruptedException {
+    private static int writeAndCompare(List<MemberProcess> members) throws IOException, InterruptedException {
         List<String> acknowledged = members.get(0).request("write");
-        for (Node member : members) {
-            Optional<String> difference = Transcripts.difference(acknowledged, member.request("read"));
-            if (difference.isPresent()) {
-                throw new IOException(member.process().describe("differs: " + difference.get()));
-            }
+        for (MemberProcess member : members) {
+            member.expect("read", acknowledged);
         }
         return acknowledged.size();
     }
 
-    /** A process that runs {@link RocksMember}. */
-    private record Node(String name, Child process, String address) {
-        static Node launch(Sandbox sandbox, Build build, String action, String name, String... addresses)
-                throws IOException, InterruptedException {
-            List<String> arguments =
-                    new ArrayList<>(List.of(action, sandbox.path(name).toString()));
-            arguments.addAll(List.of(addresses));
-            Child process = sandbox.program(build, RocksMember.class, arguments);
-            return new Node(name, process, process.line());
-        }
-
-        List<String> request(String request) throws IOException, InterruptedException {
-            process.send(request);
-            return process.linesBefore(RocksMember.DONE);
-        }
+    private static MemberProcess launch(Sandbox sandbox, Build build, String action, String name, String... addresses)
+            throws IOException, InterruptedException {
+        List<String> arguments =
+                new ArrayList<>(List.of(action, sandbox.path(name).toString()));
+        arguments.addAll(List.of(addresses));
+        return MemberProcess.await(name, sandbox.program(build, RocksMember.class, arguments));
     }
 }

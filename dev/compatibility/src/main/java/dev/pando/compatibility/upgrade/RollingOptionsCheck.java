@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * Raises the maximum entry size while it upgrades the release's cluster. The release's members must stay connected, and
- * cap the limit. Afterwards the release's client reads a large entry from a member with the default limit, and one
- * member is rolled back.
+ * before 0.5 they cap the limit. Afterwards the release's client reads a large entry from a member with the default
+ * limit, and one member is rolled back.
  */
 public final class RollingOptionsCheck implements Check {
     private static final List<String> DEFAULT_LIMIT = List.of("resume");
@@ -22,7 +22,8 @@ public final class RollingOptionsCheck implements Check {
     /** More than a frame holds under the default limit. */
     private static final String LARGE = "x".repeat(12 << 20);
 
-    private static final String JUST_ABOVE_DEFAULT = "x".repeat((1 << 20) + 1);
+    /** With the same letter, the search for {@link #LARGE} in the log would take quadratic time. */
+    private static final String JUST_ABOVE_DEFAULT = "y".repeat((1 << 20) + 1);
 
     @Override
     public boolean appliesTo(Build release) {
@@ -36,11 +37,12 @@ public final class RollingOptionsCheck implements Check {
         RunningMember b = RunningMember.launch(sandbox, release, sandbox.path("b"), ANY_PORT, join);
         RunningMember c = RunningMember.launch(sandbox, release, sandbox.path("c"), ANY_PORT, join);
 
+        int statusWhileMixed = release.isAtLeast("0.5") ? 200 : 413;
         c = restart(sandbox, c, current, RAISED_LIMIT);
-        expectStatus(c, JUST_ABOVE_DEFAULT, 413);
+        expectStatus(c, JUST_ABOVE_DEFAULT, statusWhileMixed);
         transferLeadership(sandbox, release, c);
         expectStatus(a, "under the upgraded leader", 200);
-        expectStatus(c, JUST_ABOVE_DEFAULT, 413);
+        expectStatus(c, JUST_ABOVE_DEFAULT, statusWhileMixed);
 
         b = restart(sandbox, b, current, DEFAULT_LIMIT);
         a = restart(sandbox, a, current, DEFAULT_LIMIT);

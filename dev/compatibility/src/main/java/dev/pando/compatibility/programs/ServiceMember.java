@@ -1,0 +1,55 @@
+package dev.pando.compatibility.programs;
+
+import dev.pando.Member;
+import dev.pando.RaftOptions;
+import dev.pando.core.feature.FeatureLevel;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A member with the services of {@link ServicesSample}. Its arguments are the highest protocol level, and then those of
+ * {@link MemberRequests}.
+ */
+public final class ServiceMember {
+    private ServiceMember() {}
+
+    public static void main(String[] args) throws IOException, InterruptedException {
+        String[] memberArgs = Arrays.copyOfRange(args, 1, args.length);
+        RaftOptions options = MemberRequests.options(memberArgs).maxProtocolLevel(Integer.parseInt(args[0]));
+        MemberRequests.serve(new ServicesSample().register(options), memberArgs, ServiceMember::respond);
+    }
+
+    private static List<String> respond(String request, Member member) throws InterruptedException {
+        String[] words = request.split(" ", -1);
+        return switch (words[0]) {
+            case "submit-up-to" -> ServicesSample.submitAndDump(member, Integer.parseInt(words[1]));
+            case "health" ->
+                List.of(
+                        "level " + member.committedProtocolLevel(),
+                        "alarms " + member.status().alarms());
+            default -> {
+                act(request, member);
+                yield List.of();
+            }
+        };
+    }
+
+    private static void act(String request, Member member) throws InterruptedException {
+        switch (request) {
+            case "await-ready" -> {
+                member.awaitReady(StoredData.TIMEOUT);
+                RowService.awaitMigration(member);
+            }
+            case "await-level" ->
+                StoredData.await(
+                        "the protocol level of services",
+                        () -> member.committedProtocolLevel() >= FeatureLevel.SERVICE_OUTCOMES);
+            case "fail-batch" -> RowService.submitUncaughtBatch(member);
+            case "await-halt" -> FaultyNotes.awaitHalt(member);
+            case "skip" -> member.skip(FaultyNotes.awaitHalt(member));
+            case "await-running" -> FaultyNotes.awaitRunning(member);
+            default -> throw new IllegalArgumentException("Unknown request: " + request);
+        }
+    }
+}
