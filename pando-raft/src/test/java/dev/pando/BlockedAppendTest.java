@@ -25,6 +25,9 @@ final class BlockedAppendTest {
     private Member member;
     private Thread appender;
 
+    /** The append that uses up the limit. A close waits for it until it is cancelled. */
+    private CompletableFuture<Appended> pending;
+
     private record Failure(boolean mayHaveTakenEffect, boolean isInterrupted) {}
 
     private RaftOptions options(String name) {
@@ -38,7 +41,8 @@ final class BlockedAppendTest {
     void blockAnAppend() {
         member = options("a").start("127.0.0.1:0");
         options("b").join("127.0.0.1:0", List.of(member.self().address())).close(); // nothing commits from here on
-        assertThat(member.log().appendAsync(new byte[MAX_PENDING_BYTES])).isNotDone();
+        pending = member.log().appendAsync(new byte[MAX_PENDING_BYTES]);
+        assertThat(pending).isNotDone();
 
         appender = new Thread(this::append, "appender");
         appender.setDaemon(true);
@@ -59,6 +63,7 @@ final class BlockedAppendTest {
 
     @AfterEach
     void close() {
+        pending.cancel(true);
         member.close();
     }
 
@@ -71,6 +76,8 @@ final class BlockedAppendTest {
 
     @Test
     void closingTheMemberFailsTheAppendAsSafeToRetry() {
+        failure.thenRun(() -> pending.cancel(true));
+
         member.close();
 
         assertThat(failure).succeedsWithin(RealClock.TIMEOUT).isEqualTo(new Failure(false, false));

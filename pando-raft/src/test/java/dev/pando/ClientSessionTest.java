@@ -124,7 +124,8 @@ final class ClientSessionTest {
 
     @Test
     void closingTheMemberFailsPendingAndLaterCalls() {
-        Member member = start(TestOptions.realClock());
+        // The close waits for at least two election timeouts. A lone member cannot lose an election.
+        Member member = start(TestOptions.realClock().electionTimeout(Duration.ofSeconds(1)));
         ClientSession session = member.openClientSession(HOUR).join();
         CompletableFuture<List<Appended>> waiting = session.append(2, payloads("its predecessor never comes"));
         member.close();

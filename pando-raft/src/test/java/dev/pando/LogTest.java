@@ -302,6 +302,7 @@ final class LogTest {
                     .withCauseInstanceOf(OverloadedException.class);
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> seed.log().append(new byte[10 << 10], Duration.ofMillis(100)));
+            fits.cancel(true); // the close would wait for it
         }
     }
 
@@ -323,7 +324,9 @@ final class LogTest {
                         .withMessageContaining("not sent yet");
             }
             assertThat(seed.log().appendAsync(new byte[60 << 10]).cancel(true)).isTrue();
-            assertThat(seed.log().appendAsync(new byte[60 << 10])).isNotDone();
+            CompletableFuture<Appended> fits = seed.log().appendAsync(new byte[60 << 10]);
+            assertThat(fits).isNotDone();
+            fits.cancel(true); // the close would wait for it
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -154,8 +155,9 @@ final class MachinesTest {
                 return count;
             }
         };
-        try (Member member =
-                options("a", slow).compaction(CompactionPolicy.never()).start(":0")) {
+        // The close waits for at least two election timeouts. A lone member cannot lose an election.
+        RaftOptions options = options("a", slow).electionTimeout(Duration.ofMillis(2500));
+        try (Member member = options.compaction(CompactionPolicy.never()).start(":0")) {
             Machine<String, Long> machine = member.machine(WordCount.TYPE);
             List<CompletableFuture<Long>> counts = IntStream.range(0, 200)
                     .mapToObj(i -> machine.submitAsync("tree").exceptionally(MachinesTest::zeroIfStopped))
