@@ -89,8 +89,8 @@
     <nullaway.version>0.12.10</nullaway.version>
     <palantir-java-format.version>2.81.0</palantir-java-format.version>
 
-    <!-- JUnit tags that this build skips. The profile "full" skips none. -->
-    <pando.excludedTags>slow</pando.excludedTags>
+    <!-- JUnit tags that this build skips. The profile "full" skips none, and CI runs all "extended" tests. -->
+    <pando.excludedTags>slow,extended</pando.excludedTags>
     <!-- Most tests end before the optimizing JIT compiler and G1 pay off, and spend much of their time loading classes.
          NeverActAsServerClassMachine, here and in .mvn/jvm.config, makes the serial garbage collector the default.
          UseSerialGC would keep the JVM from starting if the user has chosen another one.
@@ -480,7 +480,19 @@
   </build>
 
   <profiles>
-    <!-- Every test: those tagged "slow", the console in Chromium (pando-http/pom.xml) and the example projects. -->
+    <!-- A class that -Dtest names runs even if it is tagged "extended". The profile "full" comes later, so it wins. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <pando.excludedTags>slow</pando.excludedTags>
+      </properties>
+    </profile>
+    <!-- Every test: also "extended" and "slow" ones, the console in Chromium (pando-http/pom.xml) and the examples. -->
     <profile>
       <id>full</id>
       <modules>

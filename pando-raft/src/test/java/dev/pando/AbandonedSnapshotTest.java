@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closing a member abandons a snapshot that would never finish: no buffer fills, and no stream ends. */
 @Tag("real-clock")
+@Tag("extended")
 final class AbandonedSnapshotTest {
     private static final String LOOPBACK = "127.0.0.1:0";
 

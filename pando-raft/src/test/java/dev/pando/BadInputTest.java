@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Invalid input is rejected with a clear message and does not affect running members. */
 @Tag("real-clock")
+@Tag("extended")
 final class BadInputTest {
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An append that is blocked on {@code maxPendingBytes} when its thread is interrupted or the member is closed. */
 @Tag("real-clock")
+@Tag("extended")
 final class BlockedAppendTest {
     private static final int MAX_PENDING_BYTES = 64 << 10;
 
@@ -76,8 +77,6 @@ final class BlockedAppendTest {
 
     @Test
     void closingTheMemberFailsTheAppendAsSafeToRetry() {
-        failure.thenRun(() -> pending.cancel(true));
-
         member.close();
 
         assertThat(failure).succeedsWithin(RealClock.TIMEOUT).isEqualTo(new Failure(false, false));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Blocking calls on Pando's own threads either work or fail at once. */
 @Tag("real-clock")
+@Tag("extended")
 final class BlockingCallsTest {
     private static final String ANY_PORT = "127.0.0.1:0";
     private static final String FROM_MEMBER_CONTINUATION = "a continuation of one of this member's futures";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sessions that real members open and use on behalf of external clients. */
 @Tag("real-clock")
+@Tag("extended")
 final class ClientSessionTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member stops gracefully while its state machine has a backlog of committed commands. Uses real threads and files. */
 @Tag("real-clock")
+@Tag("extended")
 final class CloseWithBacklogTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());

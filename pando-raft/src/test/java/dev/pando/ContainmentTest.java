@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users' mistakes with state machines, on real threads, disks and sockets. */
 @Tag("real-clock")
+@Tag("extended")
 final class ContainmentTest {
     private static final MachineType<String, Long> OTHER = new MachineType<>("other", Codec.strings(), Codec.longs());
 

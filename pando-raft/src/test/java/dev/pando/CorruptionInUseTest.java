@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A running member detects corruption in its real data directory and repairs it from a peer. */
 @Tag("real-clock")
+@Tag("extended")
 final class CorruptionInUseTest {
     private static final List<String> LINES =
             IntStream.range(0, 500).mapToObj(i -> "line number " + i).toList();

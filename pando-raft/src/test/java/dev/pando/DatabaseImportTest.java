@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * must reach every member and backup, or be rejected.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class DatabaseImportTest {
     private static final String LISTEN = "127.0.0.1:0";
 

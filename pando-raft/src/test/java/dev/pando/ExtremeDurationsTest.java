@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A very long duration means no timeout. A zero or negative one has already expired, or is rejected as an option. */
 @Tag("real-clock")
+@Tag("extended")
 final class ExtremeDurationsTest {
     @TempDir
     Path dir;

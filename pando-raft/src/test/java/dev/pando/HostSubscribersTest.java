@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link Host#onMember} with real threads. */
 @Tag("real-clock")
+@Tag("extended")
 final class HostSubscribersTest {
     private final BlockingQueue<Member> received = new LinkedBlockingQueue<>();
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How the groups of a host share its threads. */
 @Tag("real-clock")
+@Tag("extended")
 final class HostThreadsTest {
     @TempDir
     private Path root;

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * can still remove. The next process has to fsync the parent before it relies on anything in that directory.
  */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot fsync a directory")
+@Tag("extended")
 final class InterruptedDirectoryCreationTest {
     private static final Identity IDENTITY =
             new Identity(new MemberId(1, 2), ClusterId.UNKNOWN, Identity.State.JOINING, "host:1", Admission.NONE);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starting and closing on an interrupted thread, with real files and sockets. */
 @Tag("real-clock")
+@Tag("extended")
 final class InterruptedLifecycleTest {
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();

@@ -141,6 +141,7 @@ final class MachinesTest {
 
     @Test
     @SuppressWarnings("try") // closing is what is tested
+    @Tag("extended")
     void closingInMidBatchReturnsTheResultsOfAppliedCommands() {
         CompletableFuture<Void> applying = new CompletableFuture<>();
         CompletableFuture<Void> proceed = new CompletableFuture<>();

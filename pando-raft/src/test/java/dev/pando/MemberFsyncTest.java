@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member on the real disk fsyncs before it reports success. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot fsync a directory")
 @Tag("real-clock")
+@Tag("extended")
 final class MemberFsyncTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final String GROUP = "/groups/0000000000000000";

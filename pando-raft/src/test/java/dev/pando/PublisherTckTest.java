@@ -35,6 +35,7 @@ import org.testng.SkipException;
  * no test ({@code untested_}) may be skipped.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class PublisherTckTest {
     /** How long to wait for an expected signal. Only a failing test waits this long. */
     private static final long SIGNAL_TIMEOUT_MS = RealClock.TIMEOUT_MS;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Retention and compaction on request with real files, threads and sockets. */
 @Tag("real-clock")
+@Tag("extended")
 final class RetentionOnDiskTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final int RETAINED_BYTES = 256 << 10;

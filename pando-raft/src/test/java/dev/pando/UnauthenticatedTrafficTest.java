@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unauthenticated connections use few threads and block no member. */
 @Tag("real-clock")
+@Tag("extended")
 final class UnauthenticatedTrafficTest {
     private static final int IDLE_CONNECTIONS = 500;
     private static final int GARBAGE_BYTES = 32 << 20;

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The options and ways to start that a witness rejects. */
+@Tag("extended")
 final class WitnessOptionsTest {
 
     private static final String ANY_PORT = "127.0.0.1:0";

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The projection of docs/guide/log.md, on a real member that stops and resumes. */
 @Tag("real-clock")
+@Tag("extended")
 final class LatestValuesTest {
     @TempDir
     Path dir;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code grant PRINCIPAL ROLE GROUP/MACHINE}. In a command line, {@code %policy} is the file "policy" in the test's
  * folder.
  */
+@Tag("extended")
 final class AccessCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

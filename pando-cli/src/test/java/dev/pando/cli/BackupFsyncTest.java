@@ -9,6 +9,7 @@ import java.util.List;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando backup} makes the backup durable before it reports success. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot fsync a directory")
+@Tag("extended")
 final class BackupFsyncTest {
     @Test
     void syncsTheFileBeforeRenamingItAndThenItsDirectory(@TempDir Path dir) throws IOException {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code pando compact} and the retention flags, against real members. */
 @Tag("real-clock")
+@Tag("extended")
 final class CompactCommandTest {
     private static final String SEGMENT = "--segment=64KiB";
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the Grafana dashboards with scrapes of real servers. {@code dev/lint/dashboard} runs their queries. */
 @Tag("real-clock")
+@Tag("extended")
 final class DashboardTest {
     private static final Path FOLDER = Path.of("..", "deploy", "grafana");
     private static final Pattern SELECTOR = Pattern.compile("\\b((?:pando|jvm|process|system)_\\w+)(?:\\{([^}]*)})?");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP flags of the commands that run a member. */
 @Tag("real-clock")
+@Tag("extended")
 final class HttpServerOptionsTest {
     private static final String TOKEN = "0123456789abcdef";
 

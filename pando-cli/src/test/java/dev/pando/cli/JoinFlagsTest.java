@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The flags that {@code GET /status} offers for the console's "Add a member" command must work in the CLI. */
 @Tag("real-clock")
+@Tag("extended")
 final class JoinFlagsTest {
     @Test
     void aMemberJoinsAMapClusterWithTlsAndOtherOptionsByTheFlagsInItsStatus(@TempDir Path dir) throws Exception {

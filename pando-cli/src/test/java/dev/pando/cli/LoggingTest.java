@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What commands print to standard error with the logging options. */
 @Tag("real-clock")
+@Tag("extended")
 final class LoggingTest {
     private static final String TOKEN = "0123456789abcdef-secret";
 

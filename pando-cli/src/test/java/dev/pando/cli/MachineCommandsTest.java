@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code skip}, {@code retire} and the commands that show state machines against a real member. */
 @SuppressWarnings("NullAway.Init")
 @Tag("real-clock")
+@Tag("extended")
 final class MachineCommandsTest {
     private static final MachineType<String, String> LEDGER =
             new MachineType<>("ledger", Codec.strings(), Codec.strings(), "echo");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** How the map commands find their map on real members. */
 @Tag("real-clock")
+@Tag("extended")
 final class MapChoiceTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A wrong or missing {@code --map} fails one command with one line, and harms no real member. */
 @Tag("real-clock")
+@Tag("extended")
 final class MismatchedMapTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

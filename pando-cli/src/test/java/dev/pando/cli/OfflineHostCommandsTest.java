@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The offline tools on a real host's directory, in which only the journal holds the last entries of groups a and b. */
 @Tag("real-clock")
+@Tag("extended")
 final class OfflineHostCommandsTest {
     private final Cli cli = new Cli(new FakeCluster());
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code pando shell} against a fake cluster, and against a real member with a map. */
 @Tag("real-clock")
+@Tag("extended")
 final class ShellTest {
     private final FakeCluster cluster = new FakeCluster();
     private final Cli cli = new Cli(cluster);

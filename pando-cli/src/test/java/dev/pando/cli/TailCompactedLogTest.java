@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code tail} against a real member whose log no longer starts at index 1. */
 @Tag("real-clock")
+@Tag("extended")
 final class TailCompactedLogTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando verify} on a backup of a real member. */
 @Tag("real-clock")
+@Tag("extended")
 final class VerifyBackupTest {
     @TempDir
     Path dir;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@code watch} against real members. */
 @Tag("real-clock")
+@Tag("extended")
 final class WatchCommandTest {
     private static final byte[] VALUE = "v".getBytes(UTF_8);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Invalid requests are rejected with a reason and change nothing. */
 @Tag("real-clock")
+@Tag("extended")
 class BadInputTest {
     private static final String LINES = "application/x-ndjson";
     private static ServedCluster cluster;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sends requests through each of three members, also during leadership transfers. */
 @Tag("real-clock")
+@Tag("extended")
 class ClusterTest {
     private static ServedCluster cluster;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Without a quorum, an NDJSON append times out and reports whether its lines may still be committed. */
 @Tag("real-clock")
+@Tag("extended")
 class NoQuorumTest {
     private static final String LINES = "application/x-ndjson";
     private static final int MAX_PENDING_BYTES = 2 << 20;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The read-only token. {@link HttpsTest} combines it with certificates. */
 @Tag("real-clock")
+@Tag("extended")
 class ReadTokenTest {
     private static final String FULL = "full-0123456789abcdef";
     private static final String READ = "read-0123456789abcdef";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@link HttpServer#close} waits for. */
 @Tag("real-clock")
+@Tag("extended")
 final class ShutdownTest {
     /** Never reaches its stop timeout, so it closes only once all requests have ended. */
     private static final HttpOptions OPTIONS = HttpServer.options().stopTimeout(Duration.ofHours(1));

@@ -23,11 +23,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a client handles rejected commands, halted state machines, slow results and the end of its session. */
+@Tag("extended")
 final class CommandFailuresTest {
     private static final MachineType<String, String> ECHO = type("echo", "");
     private static final MachineType<String, String> BAD = type("bad", "");

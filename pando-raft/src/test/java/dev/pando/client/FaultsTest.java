@@ -19,10 +19,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members reject requests, lose responses and crash at random. Each append still takes effect once and in order. */
+@Tag("extended")
 class FaultsTest {
     private static final int APPENDS = 3000;
     private static final int SEEDS_PER_RUN = 15;

@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a client sends queries, assembles their results and handles halted members, on virtual time. */
+@Tag("extended")
 final class PendingQueriesTest {
     private static final MachineType<String, String> ECHO = new MachineType<>("echo", Codec.strings(), Codec.strings());
 

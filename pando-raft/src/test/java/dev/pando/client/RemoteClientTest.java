@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The client as callers see it, over real sockets and with real threads. */
 @Tag("real-clock")
+@Tag("extended")
 class RemoteClientTest {
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The JSON codecs know which objects of a result are maps, and which numbers are floats. */
+@Tag("extended")
 final class JsonMarksTest {
     /** JDK 17 prints this as 1.23456792E8. Later JDKs and Jackson's fast writer print 1.2345679E8. */
     private static final float LARGE = 123_456_792f;

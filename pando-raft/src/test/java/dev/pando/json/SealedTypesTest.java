@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Fixes the JSON of sealed types, which is stored in logs, for both Jackson lines. Never change the expected text. */
 @ParameterizedClass(name = "Jackson {0}")
 @ValueSource(ints = {2, 3})
+@Tag("extended")
 final class SealedTypesTest {
     private final int line;
 

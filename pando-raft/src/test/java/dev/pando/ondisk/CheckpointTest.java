@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A checkpoint is the set of files that a state machine on disk contributes to a snapshot. These tests take, transfer
  * and repair checkpoints of a {@link FileCounter}, and check how a state machine's mistakes are reported.
  */
+@Tag("extended")
 final class CheckpointTest extends OnDiskFixture {
 
     @Test

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Runs checkpoints with unusual files, a crash's leftovers, and disks that are slow or fail. */
+@Tag("extended")
 final class FileSystemConditionsTest extends OnDiskFixture {
 
     /** A real disk whose methods a test can override, and which supports hard links. */

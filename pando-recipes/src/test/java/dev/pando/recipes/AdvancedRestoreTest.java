@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The recipes of a cluster that went on after its backup, and of a cluster restored with an advanced index. */
 @Tag("real-clock")
+@Tag("extended")
 final class AdvancedRestoreTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final long ADVANCE = 1_000_000_000_000L;

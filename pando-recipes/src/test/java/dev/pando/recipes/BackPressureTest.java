@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * machines and flooding a map with writes.
  */
 @Tag("real-clock")
+@Tag("extended")
 class BackPressureTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final long ANY_TOKEN = 1;

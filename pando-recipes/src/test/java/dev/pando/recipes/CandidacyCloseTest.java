@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closes candidacies on real threads, against a real member. */
 @Tag("real-clock")
+@Tag("extended")
 final class CandidacyCloseTest {
     private final Member member = LeaderElection.register(
                     Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).ephemeral(), "elections")

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The callers of a client or member that stops gracefully leave every queue. Runs in virtual time. */
+@Tag("extended")
 final class ClosingWaitersTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class ExpiringTableTest {
     private record Value(long number, long expiresAtMs) {
         static final ExpiringTable.ValueFormat<Value> FORMAT = new ExpiringTable.ValueFormat<>() {

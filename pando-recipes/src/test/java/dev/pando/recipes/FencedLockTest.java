@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The {@link Lock} contract, with real threads and a real member. */
 @SuppressWarnings("LockNotBeforeTry") // closing the member ends all locks
 @Tag("real-clock")
+@Tag("extended")
 final class FencedLockTest {
     private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Listings, transactions and watches, through members and a client, while members crash, compact their logs and restore
  * snapshots. The results are compared with the changes that the state machines applied.
  */
+@Tag("extended")
 final class MapSimulationTest {
     private static final int OPERATIONS = 900;
     private static final int ACCOUNTS = 5;

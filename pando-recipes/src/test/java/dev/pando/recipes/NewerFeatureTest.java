@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * so it fails if the member's message is reworded.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class NewerFeatureTest {
     private static final String NAME = "counter";
 

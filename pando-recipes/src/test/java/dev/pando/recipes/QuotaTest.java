@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What counts against the {@link Quota} of a map, queue or lock table, and which calls a full one rejects. */
 @Tag("real-clock")
+@Tag("extended")
 final class QuotaTest {
     private static final byte[] VALUE = new byte[38];
 

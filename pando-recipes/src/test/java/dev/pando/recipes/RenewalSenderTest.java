@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Batches of renewals, against a real member. */
 @Tag("real-clock")
+@Tag("extended")
 final class RenewalSenderTest {
     /** Batches need protocol level 4. At lower levels the sender must fall back on single renewals. */
     @ParameterizedTest

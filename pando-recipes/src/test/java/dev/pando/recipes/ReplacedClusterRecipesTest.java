@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * group on a host.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class ReplacedClusterRecipesTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * caller's lease: a detach command from protocol level 3 on, and a plain renewal before.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class UnmanagedAcquisitionTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofMillis(100);

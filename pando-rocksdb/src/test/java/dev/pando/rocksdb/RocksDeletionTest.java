@@ -29,6 +29,7 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
 /** Deleting ranges and column families, undoing that, and scanning past deleted keys. */
+@Tag("extended")
 final class RocksDeletionTest {
     /** Each round of a workload has this many key numbers of its own, which are enough for a range tombstone. */
     private static final int KEYS_PER_ROUND = 300;

@@ -35,6 +35,7 @@ import org.rocksdb.VectorMemTableConfig;
 
 /** An application's mistake must cause an exception, and must neither crash the JVM nor silently change the state. */
 @Tag("real-clock")
+@Tag("extended")
 final class RocksMisuseTest {
     @TempDir
     Path dir;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The Compose file's command, environment and health check, run as local processes. */
 @Timeout(300)
 @Tag("real-clock")
+@Tag("extended")
 final class ComposeTest {
     private static final List<String> SERVICES = List.of("pando-1", "pando-2", "pando-3");
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The archive's launcher, with a script in place of Java that prints its arguments. */
 @Tag("real-clock")
+@Tag("extended")
 final class LauncherTest {
     private static final String MEMBER = "-XX:+ExitOnOutOfMemoryError -XX:InitialRAMPercentage=0.2";
     private static final String INLINING = "-XX:MaxInlineLevel=12";

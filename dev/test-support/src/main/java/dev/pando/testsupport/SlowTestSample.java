@@ -12,8 +12,7 @@ import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
 /**
- * Runs a part of the tests that {@code mvn verify} leaves out, which are tagged {@code slow} or {@code browser}. JUnit
- * finds this filter on the class path.
+ * Runs a part of the tests that are tagged {@code slow} or {@code browser}. JUnit finds this filter on the class path.
  *
  * <p>The system property {@code pando.slowPart}, such as {@code 2/4}, chooses a {@link SlowPart}. If the property
  * {@code pando.slowClasses} lists classes, separated by commas, exactly those run instead. The script

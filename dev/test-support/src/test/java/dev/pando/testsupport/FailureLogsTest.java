@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("real-clock")
+@Tag("extended")
 final class FailureLogsTest {
     @Test
     void onlyAFailedTestNamesItsLog() throws Exception {

@@ -22,6 +22,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs tests that hang in a child JVM, with the settings and the listener that JUnit finds on the class path. */
 @Tag("real-clock")
+@Tag("extended")
 final class HangWatchdogTest {
     @Test
     void hungTestThatIgnoresInterruptsFailsByNameWithAThreadDump() throws Exception {

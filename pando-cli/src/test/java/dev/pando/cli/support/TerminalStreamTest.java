@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-clock")
+@Tag("extended")
 final class TerminalStreamTest {
     private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
     private final PrintStream terminal = new PrintStream(shown, false, UTF_8);

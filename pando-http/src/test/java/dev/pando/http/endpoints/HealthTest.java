@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The probes of real members. */
 @Tag("real-clock")
+@Tag("extended")
 class HealthTest {
     private static final MachineType<byte[], Long> TYPE = new MachineType<>("gated", Codec.bytes(), Codec.longs());
 

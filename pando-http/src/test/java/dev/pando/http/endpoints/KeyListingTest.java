@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code GET /keys}. */
 @Tag("real-clock")
+@Tag("extended")
 class KeyListingTest {
     private static ServedCluster cluster;
     private static ReplicatedMap map;

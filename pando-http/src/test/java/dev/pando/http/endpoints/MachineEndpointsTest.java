@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Skipping, retiring, and requests for state machines that are halted, retired or pending. */
 @Tag("real-clock")
+@Tag("extended")
 class MachineEndpointsTest {
     private static final MachineType<String, String> LEDGER =
             new MachineType<>("../<b>ö?#%", Codec.strings(), Codec.strings(), "ledger");

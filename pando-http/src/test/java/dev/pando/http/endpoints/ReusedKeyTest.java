@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An {@code Idempotency-Key} that is used for a different request never reports success. */
 @Tag("real-clock")
+@Tag("extended")
 class ReusedKeyTest {
     private static final String KEY = "Idempotency-Key";
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code POST /transaction}. The bodies here have single quotes in place of double quotes. */
 @Tag("real-clock")
+@Tag("extended")
 class TransactionTest {
     private static final String KEY = "Idempotency-Key";
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** In {@code /locks/x/acquire}, the lock's name is {@code x}. A name that contains a slash must encode it. */
 @Tag("real-clock")
+@Tag("extended")
 class RecipePathsTest {
     @Test
     void nameEndsAtTheFirstUnencodedSlash() {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Access control by token, origin and host name. */
 @Tag("real-clock")
+@Tag("extended")
 class GuardTest {
     private static final String TOKEN = "0123456789abcdef";
     private static Member member;

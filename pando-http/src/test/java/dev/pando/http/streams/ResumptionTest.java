@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code Last-Event-ID}, each stream resumes without loss or reports that it cannot. */
 @Tag("real-clock")
+@Tag("extended")
 class ResumptionTest {
     private static final String ID = "Last-Event-ID";
 

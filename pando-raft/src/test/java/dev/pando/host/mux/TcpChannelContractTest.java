@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The transport contract for a client's channels over TCP, which the host serves from a selector. */
 @Tag("real-clock")
+@Tag("extended")
 final class TcpChannelContractTest extends TransportContract {
     @RegisterExtension
     static final Without UNREACHABLE_GROUPS = Without.UNREACHABLE_GROUPS;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Channels over real sockets and threads. */
 @Tag("real-clock")
+@Tag("extended")
 final class TcpChannelsTest {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 

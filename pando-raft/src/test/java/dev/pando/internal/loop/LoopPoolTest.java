@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** How the loops of a pool share its threads. {@link PooledLoopTest} covers a single loop. */
 @Tag("real-clock")
+@Tag("extended")
 final class LoopPoolTest {
     private static final MemberId MEMBER = new MemberId(1, 1);
 

@@ -6,11 +6,13 @@ import dev.pando.Codec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two instances are compared correctly wherever they start and however far one lags. */
+@Tag("extended")
 final class PeerComparisonTest {
     private final Instance<Long> own = Instance.of(Codec.longs());
     private final Instance<Long> peer = Instance.of(Codec.longs());

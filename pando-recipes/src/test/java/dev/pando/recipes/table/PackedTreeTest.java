@@ -16,11 +16,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the tree and its views with a {@link TreeMap}. A value that ends in "7" is attached instead of packed. */
+@Tag("extended")
 final class PackedTreeTest {
     /** UTF-8 and UTF-16 order some of these differently. */
     private static final List<String> LETTERS =

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The lock on a real data directory, against other processes and class loaders. */
 @EnabledOnOs(OS.LINUX)
 @Tag("real-clock")
+@Tag("extended")
 final class DirectoryLockTest {
     @TempDir
     private Path root;

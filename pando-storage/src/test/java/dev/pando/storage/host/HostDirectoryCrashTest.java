@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Ends the process at every step of every operation, and checks what the next start finds. */
+@Tag("extended")
 class HostDirectoryCrashTest {
     private static final int SEEDS = 8;
     private static final ReplicaRecord CREATING = new ReplicaRecord(1, "a", State.CREATING, null);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.helpers.MessageFormatter;
 
 @Tag("real-clock")
+@Tag("extended")
 class HostDirectoryTest {
     private static final Path CATALOG = HOST.resolve("catalog");
     private static final Path IDENTITY = HOST.resolve("host-identity");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Also runs a log on a disk so small that its own files evict each other. */
 @Tag("real-clock")
+@Tag("extended")
 class ReplicaDiskOnFileDiskTest extends LogStoreContract {
     private final Disk disk = new ReplicaDisk(new FileDisk(), 1);
     private final Path directory;

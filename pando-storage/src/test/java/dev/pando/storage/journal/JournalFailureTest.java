@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failures and corruption of the journal and of single replicas. Replicas a, b and c write; d is idle. */
+@Tag("extended")
 class JournalFailureTest {
     private static final int BLOCK = Disk.BLOCK_BYTES;
     private static final Path MARK = JOURNAL.resolve("mark");

@@ -15,6 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that a write survives a power cut although it overlapped an fsync, which therefore did not cover it.
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.RepetitionInfo;
  * <p>The other thread's step runs inside the disk call, so each interleaving is exact. Each repetition ends with a
  * different power cut.
  */
+@Tag("extended")
 final class JournalFsyncRaceTest {
     private static final int POWER_CUTS = 8;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Any thread that changes a replica's files may write the journal, including one that the application interrupts. */
 @Tag("real-clock")
+@Tag("extended")
 class JournalInterruptTest {
     /** The number of operations on the journal's files until one is interrupted; negative if none will be. */
     private int untilInterrupt = -1;

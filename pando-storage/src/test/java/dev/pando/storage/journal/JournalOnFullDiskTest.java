@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checkpoint of replica a fails, and the disk has no space to set its records aside. Replica b is healthy. */
+@Tag("extended")
 class JournalOnFullDiskTest {
     private MemoryDisk disk;
     private TestHost host;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Stores and transfers the files of {@link Checkpoint}s on a disk that fails. A file's content is its name, repeated
  * {@code FILE_BYTES} times, so files of the same name are equal in all snapshots.
  */
+@Tag("extended")
 final class CheckpointFilesTest {
 
     private static final Path GROUP = Path.of("/group");

@@ -23,9 +23,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Disks that are full or fail while a snapshot is taken, received or installed. */
+@Tag("extended")
 class SnapshotFailureTest {
     private static final Path GROUP = Path.of("/group");
     private static final Path SNAPSHOTS = GROUP.resolve("snapshots");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-clock")
+@Tag("extended")
 class SnapshotsOnFileDiskTest extends SnapshotStoreContract {
     private final Path directory;
 

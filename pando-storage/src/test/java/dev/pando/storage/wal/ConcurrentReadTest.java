@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Readers see complete, correct entries while the log writer appends, truncates and rolls segments. */
 @Tag("real-clock")
+@Tag("extended")
 class ConcurrentReadTest {
     private static final int READERS = 3;
     private static final int ROUNDS = 400;

@@ -13,9 +13,11 @@ import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A bit that flips during a read must not corrupt the disk, although recovery rewrites some of the data it reads. */
+@Tag("extended")
 class FlippedReadTest {
     private static final int SEEDS = 60;
     private static final List<LogEntry> DURABLE = entries(1, 20, 1, 100);

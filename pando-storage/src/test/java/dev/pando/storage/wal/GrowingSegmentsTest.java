@@ -31,9 +31,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A log with {@link LogOptions#firstSegmentBytes}. {@link CrashTest} crashes such logs. */
+@Tag("extended")
 class GrowingSegmentsTest {
     private static final int KIB = 1 << 10;
 

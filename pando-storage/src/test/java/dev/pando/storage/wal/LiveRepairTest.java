@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A scrub detects corruption in an open log, and the log is repaired while it stays in use. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
+@Tag("extended")
 class LiveRepairTest {
     @Parameter
     private SegmentFormat format = SegmentFormat.PLAIN;

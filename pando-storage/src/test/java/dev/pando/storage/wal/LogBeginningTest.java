@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks where a log may begin, and how recovery handles a snapshot that does not match the log. */
+@Tag("extended")
 class LogBeginningTest {
     private static final Path SNAPSHOTS = TestLog.DIRECTORY.resolve("snapshots");
     private static final Path FIRST = TestLog.LOG.resolve("0000000000000001.log");

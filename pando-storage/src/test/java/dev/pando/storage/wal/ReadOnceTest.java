@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A read with direct I/O returns the same entries as a buffered read. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
+@Tag("extended")
 class ReadOnceTest {
     @Parameter
     private SegmentFormat format = SegmentFormat.PLAIN;

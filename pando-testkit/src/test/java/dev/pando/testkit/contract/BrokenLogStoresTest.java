@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the contract against stores that each have one bug. */
+@Tag("extended")
 final class BrokenLogStoresTest {
     enum Bug {
         FORGETS_ON_CLOSE("appendedEntriesAreKeptInIndexOrder"),

@@ -2,9 +2,11 @@ package dev.pando.testkit.disaster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quick case of {@link FleetRecoveryTest}, which every build runs. */
+@Tag("extended")
 final class FleetRebuildTest {
     private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
     private final OperatedHost a = fleet.host(0);

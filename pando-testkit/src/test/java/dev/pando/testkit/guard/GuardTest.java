@@ -6,12 +6,14 @@ import dev.pando.testkit.guard.CountedCluster.Route;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Guards the cost of entries with counts that do not depend on the host or its load. One run detects extra work that a
  * benchmark could distinguish from noise only after many.
  */
+@Tag("extended")
 final class GuardTest {
     /**
      * The expected cost of 1,000 entries of 256 bytes, summed over three members. A KB is 1,000 bytes, and "heap"

@@ -2,10 +2,12 @@ package dev.pando.testkit.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks, on virtual time, that no window or batching delay limits throughput between distant members. */
+@Tag("extended")
 final class RoundTripTest {
     private static final int IN_FLIGHT = 4_096;
     private static final long ROUND_TRIP_NANOS = 10_000_000;

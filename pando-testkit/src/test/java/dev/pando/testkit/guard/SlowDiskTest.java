@@ -7,12 +7,14 @@ import dev.pando.testkit.guard.CountedCluster.Timing;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks, on virtual time, that callers share the fsyncs of a slow disk, and that no other load pays for that. */
+@Tag("extended")
 final class SlowDiskTest {
     private static final long SYNC_NANOS = 4_000_000;
     private static final Timing NEARBY = new Timing(SYNC_NANOS, 100_000, 50_000);

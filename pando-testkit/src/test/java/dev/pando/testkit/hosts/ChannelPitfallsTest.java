@@ -12,9 +12,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What can go wrong when many groups share one connection per pair of hosts. */
+@Tag("extended")
 final class ChannelPitfallsTest {
     private static final long MILLI = 1_000_000;
 

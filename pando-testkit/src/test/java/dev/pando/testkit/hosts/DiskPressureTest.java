@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * <p>It compacts its largest logs once the logs take over a quarter of their own size plus the free space. A disk
  * counts as full below 1 MiB of free space, until 2 MiB are free again.
  */
+@Tag("extended")
 final class DiskPressureTest {
     private static final int MIB = 1 << 20;
     private static final byte[] VALUE = new byte[16 << 10];

@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated hosts whose journals are replayed, fail or are corrupt. */
+@Tag("extended")
 class HostJournalTest {
     private static final List<String> GROUPS = List.of("a", "b");
 

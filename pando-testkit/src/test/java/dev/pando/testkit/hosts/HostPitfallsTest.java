@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bugs that other systems with many Raft groups have had in the lifecycle of replicas, and in their shared threads. */
+@Tag("extended")
 final class HostPitfallsTest {
     private static final long SECOND = 1_000_000_000;
 

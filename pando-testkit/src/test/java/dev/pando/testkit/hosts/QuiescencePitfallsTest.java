@@ -10,11 +10,13 @@ import dev.pando.Status;
 import dev.pando.core.Role;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failures of hosts, replicas and links while a group is quiescent. Other systems have had each of these bugs. */
+@Tag("extended")
 final class QuiescencePitfallsTest {
     private final QuiescentGroup group = new QuiescentGroup(3, 1);
     private final HostScenario scenario = group.scenario;

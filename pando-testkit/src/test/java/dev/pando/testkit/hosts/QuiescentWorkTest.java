@@ -25,11 +25,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a quiescent group costs, and the work that falls due while it does not tick. */
+@Tag("extended")
 final class QuiescentWorkTest {
     private static final MachineType<Long, Long> ALARM = new MachineType<>("alarm", Codec.longs(), Codec.longs());
     private static final RaftOptions WITH_ALARM = Raft.options().machine(ALARM, Alarm::new);

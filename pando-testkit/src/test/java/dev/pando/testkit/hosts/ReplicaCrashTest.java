@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Cuts the power at each disk operation of a change to a replica. After the restart, the change has either happened or
  * can be repeated, and leaves no other files. Each test changes the replica on the last host.
  */
+@Tag("extended")
 final class ReplicaCrashTest {
 
     @Test

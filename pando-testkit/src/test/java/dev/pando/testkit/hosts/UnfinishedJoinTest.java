@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica that its group has admitted, but whose join was given up before it had caught up. */
+@Tag("extended")
 final class UnfinishedJoinTest {
     private final HostScenario s = HostScenario.of(3, 1);
     private final SimulatedHost a = s.host(0);

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Proves that a transport can be written outside the library. */
+@Tag("extended")
 final class ExportedApiTest {
     private static final Pattern EXPORTED_TO_ALL = Pattern.compile("exports ([\\w.]+);");
 

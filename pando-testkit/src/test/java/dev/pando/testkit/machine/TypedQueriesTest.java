@@ -11,9 +11,11 @@ import dev.pando.Queryable;
 import dev.pando.testkit.MachineSimulation;
 import dev.pando.testkit.Violation;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulation runs the queries of a {@link Queryable} state machine. */
+@Tag("extended")
 final class TypedQueriesTest {
     private static final QueryType<Long, Long> BY_NUMBER = new QueryType<>(Codec.longs(), Codec.longs());
 

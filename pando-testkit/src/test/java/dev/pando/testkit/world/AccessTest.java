@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * the name of a state machine, or "*" for the whole group. At first every member grants only "a". No member ever grants
  * the role admin.
  */
+@Tag("extended")
 final class AccessTest {
     /** A request that starts with "#" needs the role admin, and "?" makes the codec fail. */
     private static final MachineType<String, String> A =

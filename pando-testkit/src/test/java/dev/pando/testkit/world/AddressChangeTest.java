@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One, most or all members restart at new addresses, or advertise addresses at which they are unreachable. */
+@Tag("extended")
 final class AddressChangeTest {
     private static final int MEMBERS = 5;
 

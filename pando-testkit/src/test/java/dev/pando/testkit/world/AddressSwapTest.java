@@ -8,11 +8,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members that start at an address which the roster lists for another member. */
+@Tag("extended")
 final class AddressSwapTest {
 
     @ParameterizedTest(name = "{1} of {0} members, leader among them: {2}, protocol level {3}")

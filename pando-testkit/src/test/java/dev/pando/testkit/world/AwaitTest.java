@@ -24,11 +24,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Waiting queries on members and clients, in virtual time. */
+@Tag("extended")
 final class AwaitTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("total", Codec.longs(), Codec.longs());
     private static final Duration HOUR = Duration.ofHours(1);

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a member keeps for a backup, when it gives that up, and what a client gets if the snapshot is corrupt. */
+@Tag("extended")
 final class BackupServingTest {
     private static final int ENTRY_BYTES = 20_000;
     private static final long MINUTE_MS = 60_000;

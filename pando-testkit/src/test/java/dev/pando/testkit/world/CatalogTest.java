@@ -27,11 +27,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster knows its state machines, and checks members and their upgrades against them. */
+@Tag("extended")
 final class CatalogTest {
     private static final UnaryOperator<RaftOptions> RAW = registering(List.of());
     private static final UnaryOperator<RaftOptions> ONLY_A = compacting(registering(List.of(A)));

@@ -8,11 +8,13 @@ import dev.pando.RaftOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot transfer that takes four seconds, while the leader is written to and takes a snapshot every 500 ms. */
+@Tag("extended")
 final class CatchUpRetentionTest {
     private static final int ENTRY_BYTES = 20_000;
     private static final int SEGMENT_BYTES = 16 << 10;

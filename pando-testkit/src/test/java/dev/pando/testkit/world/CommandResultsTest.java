@@ -19,9 +19,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the responses that members send for clients' commands and queries. */
+@Tag("extended")
 final class CommandResultsTest {
     private static final long SESSION = 77;
     private static final long FAILS = -1;

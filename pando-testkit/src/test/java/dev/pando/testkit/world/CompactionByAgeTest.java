@@ -6,9 +6,11 @@ import dev.pando.CompactionPolicy;
 import dev.pando.Raft;
 import dev.pando.Snapshot;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An age-based compaction policy is evaluated even while nothing is appended. */
+@Tag("extended")
 final class CompactionByAgeTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             3,

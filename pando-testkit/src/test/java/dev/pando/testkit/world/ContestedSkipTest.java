@@ -12,6 +12,7 @@ import dev.pando.ClientSession;
 import dev.pando.NotDoneException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  */
+@Tag("extended")
 final class ContestedSkipTest extends BuildsScenario {
 
     @Test

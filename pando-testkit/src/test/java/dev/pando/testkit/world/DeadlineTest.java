@@ -10,9 +10,11 @@ import dev.pando.RaftOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A state machine's deadlines fire in replicated time, with or without traffic. */
+@Tag("extended")
 final class DeadlineTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private final List<String> calls = new ArrayList<>();

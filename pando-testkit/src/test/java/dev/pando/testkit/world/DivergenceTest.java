@@ -27,11 +27,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members report results that differ, and nothing else. */
+@Tag("extended")
 final class DivergenceTest {
     private static final MachineType<String, String> TYPE =
             new MachineType<>("counter", Codec.strings(), Codec.strings());

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Corrupts each record of a small log that has every kind of entry. The members repair their logs without address
  * hints. Member 0 is the leader.
  */
+@Tag("extended")
 final class EveryRecordCorruptionTest {
     private static final int RECORDS = new Trial().log.size();
 

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * state machine halts on all members. Skipping an entry would not help, because the deadline would still be due. An
  * operator therefore postpones the deadline and deploys a fix, and no command is lost.
  */
+@Tag("extended")
 final class FailingDeadlineTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
     private static final Duration DELAY = Duration.ofMinutes(1);

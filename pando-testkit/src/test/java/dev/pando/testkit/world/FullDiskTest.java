@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with a full disk keeps running, and catches up once space is freed. */
+@Tag("extended")
 final class FullDiskTest {
     /** More entries than fit in the current segment and the preallocated one. */
     private static final int MANY = 400;

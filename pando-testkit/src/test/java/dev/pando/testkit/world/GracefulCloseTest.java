@@ -17,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A member or client that stops gracefully finishes its accepted calls, and does not wait when that cannot help. */
+@Tag("extended")
 final class GracefulCloseTest {
     private static final long ELECTION_TIMEOUT_MS = 1_000;
     private static final int CALLS = 10;

@@ -31,11 +31,13 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A state machine that fails halts alone, and resumes when its entry is skipped. */
+@Tag("extended")
 final class HaltTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
 

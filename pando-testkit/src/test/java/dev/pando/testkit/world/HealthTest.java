@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readiness, spare voters and the reports of an outage follow what the members can really do. */
+@Tag("extended")
 final class HealthTest {
     private static final RaftOptions SMALL = Raft.options().segmentBytes(16 << 10);
     private static final long SECOND_NANOS = 1_000_000_000L;

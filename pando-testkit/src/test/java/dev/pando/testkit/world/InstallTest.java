@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A member that was down while the leader compacted its log installs a snapshot despite faults (
  * 5.1, L10).
  */
+@Tag("extended")
 final class InstallTest {
     private static final String PAYLOAD = "x".repeat(2_000);
 

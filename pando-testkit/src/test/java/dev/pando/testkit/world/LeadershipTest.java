@@ -11,9 +11,11 @@ import dev.pando.transport.testing.PacketFaults;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A connected quorum elects a leader, and members outside that quorum do not disrupt it. */
+@Tag("extended")
 final class LeadershipTest {
     private static final int LONG_MS = 60_000;
 

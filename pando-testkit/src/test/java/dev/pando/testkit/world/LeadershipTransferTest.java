@@ -19,12 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A requested leadership transfer (
  * 3.10) either takes effect, or fails with a reason while the leader continues.
  */
+@Tag("extended")
 final class LeadershipTransferTest {
     private static final int ELECTION_TIMEOUT_MS = 1_000;
 

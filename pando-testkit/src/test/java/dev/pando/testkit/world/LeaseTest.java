@@ -10,11 +10,13 @@ import dev.pando.transport.testing.PacketFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads that rely on the leader's lease (§6.4.1). The election timeout is one second, and the lease 855 ms. */
+@Tag("extended")
 final class LeaseTest {
     private static final long MILLI = 1_000_000;
 

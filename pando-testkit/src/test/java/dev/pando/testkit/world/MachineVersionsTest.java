@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * with the version under which its command was applied, such as "v2". A command is early if it arrives before its
  * version is active.
  */
+@Tag("extended")
 final class MachineVersionsTest {
     private static final MachineType<String, String> OLD = new MachineType<>("trail", Codec.strings(), Codec.strings());
     private static final MachineType<String, String> NEW = new MachineType<>(

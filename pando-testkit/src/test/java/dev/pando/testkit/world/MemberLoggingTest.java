@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members identify themselves in each log line, and log only what an operator needs. */
+@Tag("extended")
 final class MemberLoggingTest {
     private static final int MINUTE_MS = 60_000;
 

@@ -12,11 +12,13 @@ import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that are all started with the same list of peers. */
+@Tag("extended")
 final class PeersTest {
     private final SupervisedPeers peers = new SupervisedPeers(3, 1);
     private final SimulatedCluster cluster = peers.cluster;

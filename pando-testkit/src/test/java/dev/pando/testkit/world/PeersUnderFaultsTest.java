@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Peers form and keep one cluster under random crashes, pauses, partitions and lost disks. The system properties
  * {@code pando.peers.first} and {@code pando.peers.seeds} select other seeds.
  */
+@Tag("extended")
 final class PeersUnderFaultsTest {
     private static final int FAULTS = 60;
 

@@ -12,6 +12,7 @@ import dev.pando.Consistency;
 import dev.pando.Readiness;
 import dev.pando.internal.format.MachineIds;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  */
+@Tag("extended")
 final class PermanentSkipTest extends BuildsScenario {
 
     /** The log fits one segment, so other members replay it although the skip causes a snapshot. */

@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command that needs protocol level 2 never reaches a member at level 1, and delays or reorders no other. */
+@Tag("extended")
 final class RequiredLevelTest {
     private static final long NEW_COMMAND = 1_000;
 

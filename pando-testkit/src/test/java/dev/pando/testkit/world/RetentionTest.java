@@ -31,11 +31,13 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retention by size and age, and compaction on request, in virtual time. */
+@Tag("extended")
 final class RetentionTest {
     private static final int RETAINED_BYTES = 64 << 10;
     private static final long MINUTE_MS = 60_000;

@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members with different election timeouts, as during a rolling restart that changes the option. */
+@Tag("extended")
 final class RollingElectionTimeoutTest {
     private static UnaryOperator<RaftOptions> timeout(int millis) {
         return options -> options.electionTimeout(Duration.ofMillis(millis));

@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with different maximum entry sizes, as during a rolling restart that changes the option. */
+@Tag("extended")
 final class RollingEntryLimitTest {
     private static final int LOW = 1_000;
     private static final int HIGH = 5_000;

@@ -12,9 +12,11 @@ import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any reader of the log can see the sessions, but only a session's owner can append in it. */
+@Tag("extended")
 final class SessionOwnershipTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final SimulatedMachine leader = cluster.leader();

@@ -6,8 +6,10 @@ import dev.pando.testkit.MachineSimulation;
 import dev.pando.testkit.Simulation;
 import dev.pando.testkit.SimulationOptions;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class SilencedLoggingTest {
     @Test
     void membersLogNothingWhileAnApplicationsStateMachineIsSimulated() throws ReflectiveOperationException {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  */
+@Tag("extended")
 final class SkipAfterRestartTest extends BuildsScenario {
 
     private void crashAndRun(SimulatedMachine host, Build build) {

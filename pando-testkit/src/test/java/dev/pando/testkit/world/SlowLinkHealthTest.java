@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What members report while pings and heartbeats queue behind large frames. */
+@Tag("extended")
 final class SlowLinkHealthTest {
     private static final int BYTES_PER_SECOND = 100 << 10;
 

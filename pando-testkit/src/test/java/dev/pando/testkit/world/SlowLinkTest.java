@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Frames that take several election timeouts to cross a link. */
+@Tag("extended")
 final class SlowLinkTest {
     private static final int BYTES_PER_SECOND = 200 << 10;
 

@@ -8,9 +8,11 @@ import dev.pando.Raft;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testkit.hosts.LastValue;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member whose disk is smaller than a default log segment must compact its log before the disk is full. */
+@Tag("extended")
 final class SmallDiskTest {
     private static final int DISK_BYTES = 8 << 20;
 

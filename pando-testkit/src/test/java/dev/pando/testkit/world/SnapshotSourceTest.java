@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A follower serves a snapshot to a lagging member if it can; otherwise the leader does (
  * 5.1).
  */
+@Tag("extended")
 final class SnapshotSourceTest {
     private static final int BYTES_PER_SECOND = 256 << 10;
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>A member whose factory imports other data must use the leader's checkpoint instead, or halt with a message that
  * mentions importDatabases. In the tests, each host imports a different sum, so a result shows whose files were used.
  */
+@Tag("extended")
 final class StoredStateTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
     /** A second state machine, which most tests add to a running cluster. */

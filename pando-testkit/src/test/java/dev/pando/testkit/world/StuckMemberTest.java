@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * <p>A member is slow after 2.5 s of a stall, and stuck after 5 s. A break reduces that time, but does not reset it. A
  * member that was slow in the last 30 s does not take over from a healthy or stuck leader.
  */
+@Tag("extended")
 final class StuckMemberTest {
 
     /** Long enough for a member to count as stuck. */

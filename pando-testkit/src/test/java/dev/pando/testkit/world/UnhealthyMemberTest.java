@@ -20,6 +20,7 @@ import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@link Build} describes the state machines A and B, whose results are the total length of their commands.
  */
+@Tag("extended")
 final class UnhealthyMemberTest extends BuildsScenario {
 
     /** Leaves state machine A with a snapshot and one later command, so that every defect shows. */

@@ -7,6 +7,7 @@ import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>The first peer therefore bootstraps only after every peer has listened for 2.5 election timeouts (2.5 s here).
  */
+@Tag("extended")
 final class UnlistedMembersTest {
     private final List<SimulatedMachine> unlisted = new ArrayList<>();
     private SupervisedPeers peers;

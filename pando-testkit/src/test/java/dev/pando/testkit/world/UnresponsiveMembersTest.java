@@ -9,9 +9,11 @@ import dev.pando.storage.directory.Admission;
 import dev.pando.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Unresponsive members are removed automatically if so configured, unless the quorum needs them. */
+@Tag("extended")
 final class UnresponsiveMembersTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
 

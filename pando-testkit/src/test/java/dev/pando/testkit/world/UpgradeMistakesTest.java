@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * release checks {@code context.version()}, and rejects the command too. An unguarded release accepts it, so its state
  * machine must be halted, even if the two releases encode their results differently.
  */
+@Tag("extended")
 final class UpgradeMistakesTest {
     private static final MachineType<String, String> OLD = new MachineType<>("m", Codec.strings(), Codec.strings());
     private static final MachineType<String, String> NEW = new MachineType<>(

@@ -32,9 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rolling upgrades from a version that supports protocol level 1 to one that also supports level 2. */
+@Tag("extended")
 final class UpgradeTest {
     private static final int OLDER = 1;
     private static final int NEWER = 2;

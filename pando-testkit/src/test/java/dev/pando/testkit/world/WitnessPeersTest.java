@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.RaftOptions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
  * members.
  */
+@Tag("extended")
 final class WitnessPeersTest {
 
     private final SupervisedPeers peers = new SupervisedPeers(3, /* seed= */ 1);

@@ -14,6 +14,7 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Members compare their results once a second.
  */
+@Tag("extended")
 final class WrongSnapshotTest extends BuildsScenario {
 
     /** The log fits one segment, so a new member replays it. */

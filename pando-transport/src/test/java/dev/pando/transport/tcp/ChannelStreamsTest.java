@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests blocking and non-blocking I/O over a non-blocking channel. */
 @Tag("real-clock")
+@Tag("extended")
 final class ChannelStreamsTest {
     private SocketChannel near;
     private SocketChannel far;

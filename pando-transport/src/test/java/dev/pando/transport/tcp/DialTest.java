@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The resolver caches each spelling permanently, and no timeout of the transport expires during a test.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class DialTest {
     private static final String NAME = "members.test:10240";
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests behaviour that is specific to TCP: addresses, timeouts, threads and write batching. */
 @Tag("real-clock")
+@Tag("extended")
 final class TcpTransportTest {
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
 

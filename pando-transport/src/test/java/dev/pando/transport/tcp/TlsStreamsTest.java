@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS between two sockets, without Pando's handshake. */
 @Tag("real-clock")
+@Tag("extended")
 final class TlsStreamsTest {
     @TempDir
     private Path directory;

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * result and the whole state must be those of the {@link MetadataModel}. The fleets stay below protocol level 4;
  * {@link LedgerInvariantsTest} covers the rest.
  */
+@Tag("extended")
 final class MetadataModelTest {
     private static final int SEEDS = 210;
     private static final int STEPS = 400;

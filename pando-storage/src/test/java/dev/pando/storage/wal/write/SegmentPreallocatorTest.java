@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Preallocation of the next segment, including with little disk space and with large entries. */
 @Tag("real-clock")
+@Tag("extended")
 class SegmentPreallocatorTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final Path DIRECTORY = Path.of("/group");
