@@ -73,6 +73,7 @@ public final class RecipeData {
             case "halts" -> List.of(new HaltSample());
             case "on-disk" -> List.of(new FilesSample(), new RocksSample());
             case "services" -> List.of(new ServicesSample());
+            case "service-skips" -> List.of(new SkippedBatchSample(), new ServicesSample());
             default -> throw new IllegalArgumentException("Unknown set: " + set);
         };
     }

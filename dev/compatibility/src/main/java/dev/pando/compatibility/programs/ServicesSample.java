@@ -2,7 +2,6 @@ package dev.pando.compatibility.programs;
 
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import dev.pando.core.feature.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,13 +25,8 @@ final class ServicesSample implements RecipeSample {
     }
 
     @Override
-    public void write(Member member, int round) throws InterruptedException {
+    public void write(Member member, int round) {
         RowService.awaitMigration(member);
-        if (member.committedProtocolLevel() < FeatureLevel.SERVICE_OUTCOMES) {
-            RowService.submitUncaughtBatch(member);
-            member.skip(FaultyNotes.awaitHalt(member));
-            FaultyNotes.awaitRunning(member);
-        }
         acknowledged.addAll(submit(member, round));
         if (round == RecipeData.LAST_ROUND) {
             acknowledged.addAll(dump(member));

@@ -22,8 +22,8 @@ public final class ServiceDataCheck implements Check {
                     "log-only",
                     SINCE,
                     RecipeData.class,
-                    "write-log-only services",
-                    List.of("read services", "read services")));
+                    "write-log-only service-skips",
+                    List.of("read service-skips", "read service-skips")));
 
     @Override
     public boolean appliesTo(Build release) {
