@@ -7,6 +7,8 @@ import dev.pando.MachineHaltedException;
 import dev.pando.MemberEvent;
 import dev.pando.RaftOptions;
 import dev.pando.Readiness;
+import dev.pando.core.membership.Change;
+import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
@@ -50,9 +52,7 @@ final class MachineOperatorTest implements Cluster.Host {
 
     @Test
     void operatorEndsAHaltWhileItsReplacementWaitsForAHealthyLeader() {
-        SimulatedMachine outvoted = cluster.running().get(2);
-        defects.begin(FaultKind.DIVERGENCE, outvoted, /* isFromJoin= */ false, 5 * SECOND);
-        world.time().runFor(8 * SECOND);
+        SimulatedMachine outvoted = outvoteAFollower();
         mistakes.sendPoison(world.newRandom("poison"), /* ignoredNanos= */ 4 * SECOND);
         world.time().runFor(2 * SECOND);
         assertThat(outvoted.member().status().alarms()).extracting(Alarm::kind).containsExactly(Alarm.Kind.OUTVOTED);
@@ -92,6 +92,30 @@ final class MachineOperatorTest implements Cluster.Host {
         mistakes.checkFailure(cluster.leader(), new MachineHaltedException(message, /* index= */ 1));
 
         assertThat(violations).extracting(Violation::what).containsExactly(HealthyOperations.NAME);
+    }
+
+    @Test
+    void operatorForcesNoChangeThatLeavesOnlyAnOutvotedVoter() {
+        SimulatedMachine outvoted = outvoteAFollower();
+        List<Change> demotions = cluster.running().stream()
+                .filter(host -> host != outvoted)
+                .<Change>map(host -> new Change.Demote(host.member().self().id()))
+                .toList();
+
+        cluster.administration().reconfigure(cluster.leader(), new Reconfiguration(0, demotions, /* isForced= */ true));
+        world.time().runFor(2 * SECOND);
+        mistakes.memberStarted(outvoted, outvoted.member());
+        world.time().runFor(10 * SECOND);
+
+        assertAllServe();
+    }
+
+    /** Gives a follower wrong results until it is outvoted, and then restarts it without the defect. */
+    private SimulatedMachine outvoteAFollower() {
+        SimulatedMachine follower = cluster.running().get(2);
+        defects.begin(FaultKind.DIVERGENCE, follower, /* isFromJoin= */ false, 5 * SECOND);
+        world.time().runFor(8 * SECOND);
+        return follower;
     }
 
     private void assertAllServe() {
