@@ -15,14 +15,11 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +109,7 @@ public final class AdminOperations {
      */
     public CompletableFuture<Void> reconfigure(SimulatedMachine asked, Reconfiguration wanted) {
         LocalMember member = Objects.requireNonNull(asked.member());
-        CompletableFuture<Void> answer = member.reconfigureAsync(withoutHarmfulForce(wanted));
+        CompletableFuture<Void> answer = member.reconfigureAsync(wanted);
         open.add(new Request(asked, member, answer));
         mayChangeUntilNanos = Long.MAX_VALUE;
         reconfiguring = asked;
@@ -130,32 +127,6 @@ public final class AdminOperations {
             }
         });
         return answer;
-    }
-
-    /** Force overrides the leader's check that a voter with the right state stays, so the operator checks that. */
-    private Reconfiguration withoutHarmfulForce(Reconfiguration wanted) {
-        Set<MemberId> voters = new HashSet<>();
-        Configuration committed = cluster.committedConfiguration();
-        committed.voters().forEach(voter -> voters.add(voter.id()));
-        for (Change change : wanted.changes()) {
-            if (change instanceof Change.Promote) {
-                voters.add(change.member());
-            } else {
-                voters.remove(change.member());
-            }
-        }
-        voters.removeIf(committed::isWitness);
-        boolean isHarmful = wanted.isForced() && !voters.isEmpty() && outvoted().containsAll(voters);
-        return isHarmful ? new Reconfiguration(wanted.basedOn(), wanted.changes(), /* isForced= */ false) : wanted;
-    }
-
-    private List<MemberId> outvoted() {
-        return cluster.running().stream()
-                .flatMap(machine -> Stream.ofNullable(machine.member()))
-                .flatMap(member -> member.briefStatus().alarms().stream())
-                .filter(alarm -> alarm.kind() == Alarm.Kind.OUTVOTED)
-                .flatMap(alarm -> alarm.members().stream())
-                .toList();
     }
 
     /** Notes that a process ended. A reconfiguration that it received may still take effect. */

@@ -1,7 +1,9 @@
 package dev.pando.testkit.cluster;
 
+import dev.pando.Alarm;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
@@ -11,11 +13,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which further faults the cluster can survive. Every configuration that any member may act on must keep a
- * quorum of members that are running or can be restarted, and a full member among them.
+ * quorum of members that are running or can be restarted, and a full member among them that is not outvoted.
  */
 public final class QuorumGuard {
     private final Cluster cluster;
@@ -152,15 +155,24 @@ public final class QuorumGuard {
 
     private boolean keepsMajority(List<Server> voters, @Nullable SimulatedMachine lost) {
         int alive = 0;
-        boolean hasFullVoter = false;
+        boolean hasRightState = false;
         for (Server server : voters) {
             MemberHistory member = history.member(server.id());
             if (member != null && member.machine() != lost && !isLost(member)) {
                 alive++;
-                hasFullVoter |= !server.isWitness();
+                hasRightState |= !server.isWitness() && !isOutvoted(server.id());
             }
         }
-        return hasFullVoter && alive > voters.size() / 2;
+        return hasRightState && alive > voters.size() / 2;
+    }
+
+    /** An outvoted member needs another voter's state. Without one, only a recovery could end its halt. */
+    private boolean isOutvoted(MemberId id) {
+        return cluster.running().stream()
+                .flatMap(machine -> Stream.ofNullable(machine.member()))
+                .flatMap(member -> member.briefStatus().alarms().stream())
+                .filter(alarm -> alarm.kind() == Alarm.Kind.OUTVOTED)
+                .anyMatch(alarm -> alarm.members().contains(id));
     }
 
     /** Checks the member as well as its machine, which may have a new member by now. */

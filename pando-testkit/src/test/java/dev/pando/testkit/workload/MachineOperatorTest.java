@@ -7,8 +7,6 @@ import dev.pando.MachineHaltedException;
 import dev.pando.MemberEvent;
 import dev.pando.RaftOptions;
 import dev.pando.Readiness;
-import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
@@ -25,6 +23,7 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
@@ -95,19 +94,28 @@ final class MachineOperatorTest implements Cluster.Host {
     }
 
     @Test
-    void operatorForcesNoChangeThatLeavesOnlyAnOutvotedVoter() {
+    void noChangeMayLeaveOnlyAnOutvotedVoter() {
+        Set<SimulatedMachine> others = Set.copyOf(cluster.running().subList(0, 2));
+        assertThat(cluster.quorumGuard().mayChange(null, others, List.of())).isTrue();
+
+        outvoteAFollower();
+
+        assertThat(cluster.quorumGuard().mayChange(null, others, List.of())).isFalse();
+    }
+
+    @Test
+    void lastVoterWithTheRightStateMayNotLoseItsData() {
+        SimulatedMachine right = cluster.running().get(0);
         SimulatedMachine outvoted = outvoteAFollower();
-        List<Change> demotions = cluster.running().stream()
-                .filter(host -> host != outvoted)
-                .<Change>map(host -> new Change.Demote(host.member().self().id()))
-                .toList();
+        cluster.joinAsWitness();
+        world.time().runFor(5 * SECOND);
+        assertThat(cluster.quorumGuard().mayLoseData(right)).isTrue();
 
-        cluster.administration().reconfigure(cluster.leader(), new Reconfiguration(0, demotions, /* isForced= */ true));
-        world.time().runFor(2 * SECOND);
-        mistakes.memberStarted(outvoted, outvoted.member());
-        world.time().runFor(10 * SECOND);
+        cluster.leave(cluster.running().get(1));
+        world.time().runFor(5 * SECOND);
 
-        assertAllServe();
+        assertThat(cluster.quorumGuard().mayLoseData(outvoted)).isTrue();
+        assertThat(cluster.quorumGuard().mayLoseData(right)).isFalse();
     }
 
     /** Gives a follower wrong results until it is outvoted, and then restarts it without the defect. */
