@@ -5,6 +5,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
 import dev.pando.MachineContext;
 import dev.pando.StoreMetrics;
+import dev.pando.internal.service.Migratable;
 import dev.pando.service.keys.KeyTable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,10 @@ import java.util.function.Function;
 
 /** A service whose state and request keys are in a {@link Store}. */
 final class StoreMachine<W, V> extends ServiceMachine<W, V>
-        implements FileStateMachine<Command<?>, Outcome>, ConcurrentQueryable<Query<?>, EncodedOutcome>, AutoCloseable {
+        implements FileStateMachine<Command<?>, Outcome>,
+                ConcurrentQueryable<Query<?>, EncodedOutcome>,
+                Migratable,
+                AutoCloseable {
     private final Store<W, V> store;
     private final StoredKeys keys;
 
@@ -79,7 +83,7 @@ final class StoreMachine<W, V> extends ServiceMachine<W, V>
     }
 
     @Override
-    void migrate(CommandContext context) {
+    public void migrate(CommandContext context) {
         store.migrate(context);
     }
 

@@ -15,7 +15,11 @@ final class NestedTransaction {
     private static final String UNCOMMITTED =
             "A MyBatis session changed the database, and was closed without commit() or"
                     + " rollback(). Call one of them, or use MyBatis's ManagedTransactionFactory.";
+    private static final String UNCLEAR = "The handler wrote, and then code that uses getAutoCommit() rolled back."
+            + " Pando cannot tell whether that rollback includes the earlier writes, so it has undone the command."
+            + " Call commit() after those writes to keep them, or setAutoCommit(false) at the start to include them.";
 
+    final SavedAutoCommit savedMode = new SavedAutoCommit();
     final ReturningResults returning = new ReturningResults();
 
     private final Link link;
@@ -69,8 +73,9 @@ final class NestedTransaction {
 
     void setAutoCommit(boolean isOn) throws SQLException {
         if (!isOn) {
+            boolean isRestore = savedMode.turnedOff(isOpen());
             begin();
-            state = State.MANUAL;
+            state = isRestore ? State.NONE : State.MANUAL;
             return;
         }
         if (state != State.MANUAL || isDirty) {
@@ -83,6 +88,7 @@ final class NestedTransaction {
             }
             state = State.NONE;
         }
+        savedMode.turnedOn();
     }
 
     /** Begins or ends the transaction, or prepares for the handler's use of a savepoint. */
@@ -95,7 +101,7 @@ final class NestedTransaction {
                 returning.endAll();
                 hasOwnSavepoints = true;
             }
-            case NONE -> {}
+            case NONE -> savedMode.ranStatement();
         }
     }
 
@@ -112,7 +118,10 @@ final class NestedTransaction {
         release(beginMark);
         beginMark = NO_MARK;
         // JDBI's callbacks join a surrounding transaction, so the handler can still roll their work back.
-        if (!Libraries.isJdbiCallback()) {
+        if (Libraries.isJdbiCallback()) {
+            savedMode.joined();
+        } else {
+            savedMode.committed();
             release(commitMark);
             commitMark = newMark();
         }
@@ -125,6 +134,7 @@ final class NestedTransaction {
             throw new SQLException(UNCOMMITTED);
         }
         returning.endAll();
+        savedMode.rolledBack(isOpen());
         if (!isOpen()) {
             beginMark = NO_MARK; // the rollback goes further back, and removes that savepoint
         }
@@ -166,11 +176,13 @@ final class NestedTransaction {
     }
 
     void markDirty() {
+        savedMode.wrote(isOpen());
         isDirty = true;
         hasFailed = false;
     }
 
     void markFailed() {
+        savedMode.ranStatement();
         hasFailed = true;
     }
 
@@ -181,7 +193,15 @@ final class NestedTransaction {
         }
     }
 
-    void requireNotAbandoned() throws SQLException {
+    /** Called when the handler has returned. */
+    void requireClearOutcome() throws SQLException {
+        requireNotAbandoned();
+        if (savedMode.hasUnclearRollback()) {
+            throw new SQLException(UNCLEAR);
+        }
+    }
+
+    private void requireNotAbandoned() throws SQLException {
         if (isAbandoned) {
             throw new SQLException(ABANDONED);
         }

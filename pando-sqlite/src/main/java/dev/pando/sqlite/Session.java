@@ -75,7 +75,7 @@ final class Session {
         try {
             result = work.run(Guard.of(link.connection, this));
             if (rejection == null) {
-                take(transaction::requireNotAbandoned);
+                take(transaction::requireClearOutcome);
             }
         } catch (Exception thrown) {
             throw localFailure == null ? explain(thrown) : localFailure;
@@ -177,7 +177,13 @@ final class Session {
 
     boolean isAutoCommit() throws SQLException {
         requireUsable();
-        return edition == Edition.CURRENT && !transaction.isOpen() && Libraries.needsAutoCommit();
+        boolean isOn = edition == Edition.CURRENT && !transaction.isOpen() && Libraries.needsAutoCommit();
+        if (isOn) {
+            transaction.savedMode.turnedOn();
+        } else {
+            transaction.savedMode.read(transaction.isOpen());
+        }
+        return isOn;
     }
 
     void abort() throws SQLException {

@@ -276,4 +276,83 @@ final class RollbackTest {
 
         assertThat(stored()).isEqualTo("1");
     }
+
+    private static void insertOrRollBack(Connection connection, int n) throws SQLException {
+        try {
+            insert(connection, n);
+            insert(connection, 0); // succeeds only once
+            connection.commit();
+        } catch (SQLException e) {
+            connection.rollback();
+        }
+    }
+
+    private static void restoringAutoCommit(Connection connection, TestStore.Action work) throws Exception {
+        boolean saved = connection.getAutoCommit();
+        connection.setAutoCommit(false);
+        work.run(connection);
+        connection.setAutoCommit(saved);
+    }
+
+    @Test
+    void codeThatRestoresAutoCommitRollsBackOnlyItsOwnWork() throws Exception {
+        db.run(c -> {
+            for (int n : List.of(1, 3, 5)) {
+                insert(c, n);
+                restoringAutoCommit(c, dao -> insertOrRollBack(dao, n + 1));
+            }
+        });
+
+        assertThat(stored()).isEqualTo("0 1 2 3 5");
+    }
+
+    static List<Named<TestStore.Action>> unclearRollbacks() {
+        TestStore.Action joining = c -> {
+            insert(c, 2);
+            assertThat(c.getAutoCommit()).isFalse();
+            insertOrRollBack(c, 2);
+        };
+        return List.of(
+                named("no begin", joining),
+                named("no restore", c -> {
+                    assertThat(c.getAutoCommit()).isFalse();
+                    c.setAutoCommit(false);
+                    c.commit();
+                    joining.run(c);
+                }),
+                named(
+                        "nested",
+                        c -> restoringAutoCommit(c, outer -> {
+                            restoringAutoCommit(c, Connection::commit);
+                            insert(c, 2);
+                            restoringAutoCommit(c, dao -> insertOrRollBack(dao, 2));
+                        })),
+                named("restore or begin", c -> {
+                    restoringAutoCommit(c, Connection::commit);
+                    insert(c, 2);
+                    c.setAutoCommit(false);
+                    insertOrRollBack(c, 2);
+                }));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unclearRollbacks")
+    void rollbackWithAnUnclearStartRejectsTheCommand(TestStore.Action handler) throws Exception {
+        assertThatThrownBy(() -> db.run(handler))
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessageContaining("getAutoCommit()");
+        assertThat(stored()).isEmpty();
+    }
+
+    @Test
+    void commitMakesTheStartOfARollbackClear() throws Exception {
+        db.run(c -> {
+            insert(c, 1);
+            c.commit();
+            assertThat(c.getAutoCommit()).isFalse();
+            insertOrRollBack(c, 1);
+        });
+
+        assertThat(stored()).isEqualTo("1");
+    }
 }

@@ -16,8 +16,12 @@ public final class MachineKinds {
         return kinds.mapToInt(MachineKinds::levelOf).reduce(ProtocolLevel.AUTOMATIC, Math::max);
     }
 
+    public static boolean isService(String kind) {
+        return kind.equals(SERVICE);
+    }
+
     private static int levelOf(String kind) {
-        if (kind.equals(SERVICE)) {
+        if (isService(kind)) {
             return FeatureLevel.SERVICE_OUTCOMES;
         }
         return kind.startsWith(RECIPE_PREFIX) ? ProtocolLevel.AUTOMATIC : FeatureLevel.MACHINE_VERSIONS;

@@ -2,6 +2,7 @@ package dev.pando.runtime.catalog;
 
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.storage.SnapshotStore;
 import java.util.BitSet;
@@ -50,6 +51,16 @@ public final class LogUsage {
 
     boolean hasSnapshot() {
         return snapshots.current() != null;
+    }
+
+    /** Returns whether a state machine's version was already active in the snapshot. */
+    boolean isVersionInSnapshot(int machine, int version) {
+        SnapshotStore.Snapshot snapshot = snapshots.current();
+        if (snapshot == null) {
+            return false;
+        }
+        return snapshot.point().configuration().configuration().machines().stream()
+                .anyMatch(entry -> MachineIds.of(entry.name()) == machine && entry.version() == version);
     }
 
     /** Returns whether a state machine is known to be in use. */

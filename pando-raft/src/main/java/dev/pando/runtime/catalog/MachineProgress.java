@@ -14,6 +14,9 @@ public interface MachineProgress {
     /** Returns null unless the state machine is running, and has a checksum of its migrations. */
     @Nullable MigrationProgress migrationsOf(int machine);
 
+    /** Whether this is a service on a store that is still loading, so that its migrations are unknown. */
+    boolean isLoadingStore(int machine);
+
     /** Returns why a state machine is halted, or null if none is. */
     @Nullable String haltMessage(boolean ignoringRawEntries);
 }

@@ -41,6 +41,10 @@ final class MigrationRecorder {
         if (machines == null || node.configuration().level() < FeatureLevel.MIGRATION_RECORDS) {
             return true;
         }
+        if (machines.isLoadingStore(machine)) {
+            return usage.isVersionInSnapshot(
+                    machine, version); // loading may take minutes, so only a newer version waits
+        }
         MigrationProgress progress = machines.migrationsOf(machine);
         if (progress == null || progress.recordedVersion() >= version) {
             return true;
@@ -62,7 +66,7 @@ final class MigrationRecorder {
         }
         MigrationRecord completed = progress.completed();
         if (completed == null) {
-            return true; // an operator has postponed the migration
+            return true; // postponed, so commands run without it; a service never gets here
         }
         return append(machine, version, completed.encode());
     }

@@ -8,7 +8,9 @@ import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.evolution.MigrationProgress;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
@@ -289,6 +291,16 @@ public final class StateMachineRunner
             }
         }
         return null;
+    }
+
+    @Override
+    public boolean isLoadingStore(int machine) {
+        if (machines.isLoaded() || halts.of(machine) != null) {
+            return false;
+        }
+        return node.config().options().machines().stream()
+                .filter(spec -> spec.type().id() == machine && spec.factory() instanceof DirectoryFactory)
+                .anyMatch(spec -> MachineKinds.isService(spec.type().kind()));
     }
 
     /** Returns the ids of the state machines that have a checksum of their migrations. Called by any thread. */

@@ -52,6 +52,9 @@ class SimulatedProcess implements Environment {
         if (kind == LoopKind.MACHINES) {
             return loop(this::runAfterSlowCalls, pace, reported(onFailure), machine::endIfDiskIsDead);
         }
+        if (kind == LoopKind.BLOCKING_MACHINES) {
+            return loop(this::runAfterSlowCalls, pace, reported(onFailure), () -> {});
+        }
         return pace != machine.pace()
                 ? loop(this::runOnOwnThread, pace, reported(onFailure), machine::endIfDiskIsDead)
                 : loop(pace, reported(onFailure));

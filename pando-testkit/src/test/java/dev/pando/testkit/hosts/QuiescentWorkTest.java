@@ -3,6 +3,7 @@ package dev.pando.testkit.hosts;
 import static dev.pando.testkit.hosts.QuiescentGroup.NAME;
 import static dev.pando.testkit.hosts.QuiescentGroup.replica;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
@@ -23,6 +24,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -347,5 +349,40 @@ final class QuiescentWorkTest {
                 .map(name -> scenario.core(scenario.host(1), name).term())
                 .isEqualTo(terms);
         assertThat(names).allMatch(name -> scenario.core(scenario.host(1), name).canCommit());
+    }
+
+    private record Migrated(long checksum) implements StateMachine<Long, Long> {
+        @Override
+        public OptionalLong migrationChecksum() {
+            return OptionalLong.of(checksum);
+        }
+
+        @Override
+        public Long apply(CommandContext context, Long command) {
+            return checksum;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+
+    @Test
+    void groupWithoutCommandsRecordsItsMigrationsAndQuiesces() {
+        MachineType<Long, Long> type = new MachineType<>("app", Codec.longs(), Codec.longs(), "service");
+        AtomicLong checksum = new AtomicLong(1);
+        QuiescentGroup group =
+                new QuiescentGroup(3, 1, Raft.options().machine(type, () -> new Migrated(checksum.get())));
+        assertThat(group.stepsDuring(10_000)).isZero();
+
+        checksum.set(2);
+        group.scenario.hosts().forEach(SimulatedHost::kill);
+        group.scenario.hosts().forEach(group.scenario::restart);
+
+        assertThatThrownBy(() ->
+                        group.scenario.await(replica(group.leader).machine(type).submitAsync(0L)))
+                .hasStackTraceContaining("Undo that edit");
     }
 }

@@ -206,4 +206,50 @@ final class MigrationRecordTest {
 
         assertThat(waitMs).isLessThan(500);
     }
+
+    private UnaryOperator<RaftOptions> inDirectory(int version, long migration) {
+        return options -> options.machineInDirectory(TYPE.withVersion(version), context -> new Migrating(migration))
+                .segmentBytes(64 << 10);
+    }
+
+    /** Returns while the member needs another 7 s to open its store. */
+    private void restartSlowly(SimulatedMachine host) {
+        host.kill();
+        cluster.runFor(1_000);
+        host.tune(inDirectory(1, DEPLOYED));
+        host.spendInStateMachine(Duration.ofSeconds(10).toNanos());
+        assertThat(host.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
+        cluster.runFor(3_000);
+    }
+
+    @Test
+    void loadingLeaderAdmitsNoCommandBeforeTheRecord() {
+        SimulatedMachine host =
+                cluster.grow(1, /* level= */ 5, inDirectory(0, DEPLOYED)).get(0);
+        submit(host);
+        cluster.await(member(host).compactAsync());
+        cluster.restart(host, inDirectory(1, FAILING));
+        cluster.runFor(10_000);
+        restartSlowly(host);
+        assertThat(submit(host)).isEqualTo(DEPLOYED);
+
+        assertEditIsRefusedAndCanBeUndone(List.of(host));
+
+        assertThat(applied).doesNotContain(EDITED);
+    }
+
+    @Test
+    void loadingLeaderWhoseSnapshotHasTheVersionDelaysNoCommand() {
+        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 5, inDirectory(1, DEPLOYED));
+        SimulatedMachine loading = all.get(2);
+        submit(loading);
+        cluster.await(member(loading).compactAsync());
+        restartSlowly(loading);
+        cluster.await(member(all.get(0))
+                .transferLeadershipAsync(member(loading).self().id()));
+
+        long waitMs = cluster.millisUntil(member(all.get(1)).machine(TYPE).submitAsync(0L));
+
+        assertThat(waitMs).isLessThan(500);
+    }
 }

@@ -43,11 +43,15 @@ public record Halt(
             " A command that fails with this error is committed, and takes effect when the"
                     + " halt ends unless an operator drops it, so do not submit it again.";
 
+    static final String CORRECT_MIGRATION = "Correct the migration, and restart the member.";
+
     public enum Reason {
         /** The state machine could not apply the entry, or is not registered. */
         ENTRY,
         /** The state machine could not handle a deadline that was due at the entry. */
         DEADLINE,
+        /** A migration of a service has failed at the entry, and would fail again at the next command. */
+        MIGRATION,
         /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
         RAW_ENTRY,
         /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
@@ -72,6 +76,12 @@ public record Halt(
         if (corruption != null) {
             return corrupt(machine.type(), index, corruption);
         }
+        String name = machine.type().name();
+        if (machine.hasMigrationFailed()) {
+            String message = "State machine " + name + " failed to migrate at entry " + index
+                    + ", and is halted before it on this member. " + CORRECT_MIGRATION + COMMITTED + " Cause: " + cause;
+            return new Halt(machine.id(), name, index, Reason.MIGRATION, message, cause, machine.deadlineMs());
+        }
         Reason reason = Reason.ENTRY;
         String task = "apply entry ";
         if (machine.hasDeadlineFailed()) {
@@ -84,7 +94,6 @@ public record Halt(
             reason = Reason.NO_STATE; // other migrations have produced the state, so it must serve no read
             task = "verify its migrations at entry ";
         }
-        String name = machine.type().name();
         String advice = reason == Reason.NO_STATE ? "" : COMMITTED;
         String message = "State machine " + name + " failed to " + task + index
                 + ", and is halted before it on this member." + advice + " Cause: " + machine.lastCall()
@@ -182,12 +191,12 @@ public record Halt(
             case DIVERGED -> Remedy.REPLACE_STATE;
             case REPLACING, CORRUPT -> Remedy.AWAIT_SNAPSHOT;
             case LATE_SKIP -> Remedy.AWAIT_SNAPSHOT_OR_SKIP;
-            case NO_STATE -> Remedy.RESTART;
+            case NO_STATE, MIGRATION -> Remedy.RESTART;
         };
     }
 
     public boolean isFailureAtEntry() {
-        return reason == Reason.ENTRY || reason == Reason.DEADLINE;
+        return reason == Reason.ENTRY || reason == Reason.DEADLINE || reason == Reason.MIGRATION;
     }
 
     /** Returns whether a committed request for the entry ends the halt. Older versions also skipped at a deadline. */

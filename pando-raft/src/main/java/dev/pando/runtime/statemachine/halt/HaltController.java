@@ -220,6 +220,9 @@ public final class HaltController {
     /** Returns why a skip or postponement would not end a halt at an index, or null if it would. */
     public @Nullable String whyUseless(Remedy remedy, long index) {
         Halt caused = causedBy(index);
+        if (caused != null && caused.reason() == Halt.Reason.MIGRATION) {
+            return "a migration has failed there, and would fail again at the next command. " + Halt.CORRECT_MIGRATION;
+        }
         if (caused != null && caused.reason() == Halt.Reason.DEADLINE) {
             return remedy == Remedy.POSTPONE_DEADLINE
                     ? null

@@ -24,6 +24,7 @@ import dev.pando.internal.evolution.MigrationRecord;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.service.LevelAwareCodec;
+import dev.pando.internal.service.Migratable;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
@@ -53,6 +54,9 @@ public final class HostedMachine<C, R> {
 
     /** Whether the last entry made the deadline due. */
     private boolean wasDeadlineDue;
+
+    /** Stays set if the migration halts the state machine. */
+    private boolean isMigrating;
 
     /** Whether the instance has state from an earlier use, which {@link #restore} has not replaced yet. */
     private boolean needsReset;
@@ -202,6 +206,11 @@ public final class HostedMachine<C, R> {
         return lastCall() == MachineCall.ON_DEADLINE || (lastCall() == MachineCall.NEXT_DEADLINE && wasDeadlineDue);
     }
 
+    /** Returns whether the call that has just thrown was the migration of a {@link Migratable}. */
+    public boolean hasMigrationFailed() {
+        return isMigrating;
+    }
+
     /** Called before the instance is used. */
     public void setPostponed(PostponedDeadlines deadlines) {
         postponed = deadlines;
@@ -319,8 +328,10 @@ public final class HostedMachine<C, R> {
         calls.moveTo(MachineCall.APPLY);
         CommandOutcome<R> outcome;
         try {
+            migrateIfDue();
             outcome = outcome(machine.apply(context, command));
         } catch (CommandRejectedException e) {
+            isMigrating = false;
             outcome =
                     new CommandOutcome<>(null, Objects.requireNonNullElse(e.getMessage(), "The command was rejected."));
         }
@@ -363,10 +374,16 @@ public final class HostedMachine<C, R> {
     /** Applies a timer entry. Any exception comes from the state machine. */
     public void applyTimer(LogEntry entry, CatalogHistory catalogs) {
         context.moveTo(entry.index(), entry, catalogs);
+        boolean hasRecords = context.protocolLevel() >= FeatureLevel.MIGRATION_RECORDS;
         run(MachineCall.ON_DEADLINE, () -> {
             handleDeadline();
+            if (hasRecords) {
+                migrateIfDue(); // even if deadlines are postponed, or the next command would migrate before the record
+            }
             updateDeadline();
-            checkMigrations(entry);
+            if (hasRecords) {
+                checkMigrations(entry);
+            }
         });
     }
 
@@ -407,7 +424,19 @@ public final class HostedMachine<C, R> {
         wasDeadlineDue = mayBeDue && dueMs(context.index(), context::activeVersion) <= context.timeMs();
         if (wasDeadlineDue) {
             calls.moveTo(MachineCall.ON_DEADLINE);
+            migrateIfDue();
             machine.onDeadline(context);
+        }
+    }
+
+    private void migrateIfDue() {
+        OptionalInt next = migration;
+        if (next.isPresent()
+                && machine instanceof Migratable migratable
+                && next.getAsInt() <= context.activeVersion()) {
+            isMigrating = true;
+            migratable.migrate(context);
+            isMigrating = false;
         }
     }
 
