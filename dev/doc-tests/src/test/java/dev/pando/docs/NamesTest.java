@@ -32,7 +32,10 @@ final class NamesTest {
     /** Types from other projects that the documentation mentions. */
     private static final Set<String> EXTERNAL_TYPES = Set.of(
             "BackupEngine",
+            "JavaTimeModule",
+            "JdbcTemplate",
             "Jdbi",
+            "ManagedTransactionFactory",
             "RestartPreventExitStatus",
             "OptimisticTransactionDB",
             "TimedPut",
