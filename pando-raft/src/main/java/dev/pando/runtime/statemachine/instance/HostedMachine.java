@@ -323,7 +323,10 @@ public final class HostedMachine<C, R> {
 
     private CommandOutcome<R> decodeAndApply(long index, LogEntry first, ByteBuffer payload, CatalogHistory catalogs) {
         context.moveTo(index, first, catalogs);
-        C command = LevelAwareCodec.decode(type.commands(), payload, context.protocolLevel());
+        // Looking up the level allocates, so only a codec that needs it pays for that.
+        C command = type.commands() instanceof LevelAwareCodec<C> codec
+                ? codec.decode(payload, context.protocolLevel())
+                : type.commands().decode(payload);
         handleDeadline();
         calls.moveTo(MachineCall.APPLY);
         CommandOutcome<R> outcome;
