@@ -57,7 +57,8 @@ module dev.pando {
     exports dev.pando.internal.loop to
             dev.pando.testkit;
     exports dev.pando.internal.service to
-            dev.pando.service;
+            dev.pando.service,
+            dev.pando.testkit;
     exports dev.pando.host.mux to
             dev.pando.testkit;
     exports dev.pando.runtime.bootstrap to

@@ -1,4 +1,5 @@
 /** Replicated services whose commands and queries are records. */
+@SuppressWarnings("module") // the stores are built later
 module dev.pando.service {
     requires static dev.pando.rocksdb;
     requires static transitive org.jspecify;
@@ -7,4 +8,6 @@ module dev.pando.service {
     requires jdk.unsupported; // to create a declared error, whatever its constructor is
 
     exports dev.pando.service;
+    exports dev.pando.service.store to
+            dev.pando.sqlite;
 }

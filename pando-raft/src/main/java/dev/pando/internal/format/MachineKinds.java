@@ -6,6 +6,9 @@ import java.util.stream.Stream;
 
 /** What the kinds of a cluster's state machines mean for its protocol level. */
 public final class MachineKinds {
+    /** The kind of a service whose log holds effects. It keeps a member in the other mode from opening the data. */
+    public static final String TRANSACTIONAL = "transactional-service";
+
     private static final String RECIPE_PREFIX = "pando/";
     private static final String SERVICE = "service";
 

@@ -1,0 +1,44 @@
+package dev.pando.internal.service;
+
+import dev.pando.Status.Failure;
+import java.util.random.RandomGenerator;
+
+/** What the leader provides to an {@link Evaluator} for one batch. Used on the state machine loop. */
+public interface Evaluation {
+    /** The timeout of code that may run for any time. */
+    long NO_TIMEOUT = Long.MAX_VALUE;
+
+    /**
+     * The leader's state when it formed the batch.
+     *
+     * @param timeMs the replicated time
+     * @param activeVersion the state machine's version in the catalog
+     * @param agreedVersion the version that all members run, up to which migrations are due
+     * @param maxEffectBytes the size limit of one effect
+     */
+    record Basis(long term, long timeMs, int activeVersion, int agreedVersion, int maxEffectBytes) {}
+
+    Basis basis();
+
+    /** Returns the leader's time since the epoch. */
+    long dateMs();
+
+    RandomGenerator random();
+
+    /** Announces a call of application code, which ends the previous one. The thread is interrupted at the timeout. */
+    void startCall(long timeoutNanos);
+
+    /** Returns whether the current call has timed out, or the batch will not be appended. */
+    boolean isCancelled();
+
+    /** Adds the effect of a migration or a deadline. It precedes the effect of any command that is being evaluated. */
+    void addEffect(byte[] effect);
+
+    /** Logs a handler's error with its stack trace, at a bounded rate for each summary. The summaries must be few. */
+    void logError(String summary, Throwable cause);
+
+    /** Logs a failure, and shows it in the status until it is cleared or this member's leadership ends. */
+    void reportFailure(Failure.Kind kind, String summary, Throwable cause);
+
+    void clearFailure(Failure.Kind kind);
+}

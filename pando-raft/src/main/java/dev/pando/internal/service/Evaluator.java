@@ -1,0 +1,42 @@
+package dev.pando.internal.service;
+
+import dev.pando.CommandContext;
+import dev.pando.NotDoneException;
+import java.nio.ByteBuffer;
+
+/**
+ * A state machine whose commands only the leader runs. The leader <i>evaluates</i> a batch of commands, undoes them,
+ * and appends an <i>effect</i> in the place of each. All members apply the effects, which never pass through the command
+ * codec. The state machine's kind must be {@link dev.pando.internal.format.MachineKinds#TRANSACTIONAL}.
+ *
+ * <p>A batch is one task of the state machine loop: {@link #begin}, any number of {@link #evaluate}, and {@link #end}.
+ * The state then includes all earlier effects. An unexpected exception halts the state machine on this member.
+ */
+public interface Evaluator<R> {
+    /**
+     * Begins a batch, and evaluates any migration or deadline that is due.
+     *
+     * @return whether commands may follow in this batch
+     */
+    boolean begin(Evaluation batch);
+
+    /**
+     * Returns the effect of an encoded command, also if its handler fails.
+     *
+     * @throws NotDoneException if the command cannot be run, because it does not decode or needs a later version
+     */
+    byte[] evaluate(byte[] command, long session);
+
+    /**
+     * Undoes the batch.
+     *
+     * @return the replicated time at which another batch is due even without a command, or {@code Long.MAX_VALUE}
+     */
+    long end();
+
+    /** Like {@link dev.pando.StateMachine#apply}, for an effect. */
+    R applyEffect(CommandContext context, ByteBuffer effect);
+
+    /** Returns the highest version that needs no further migration. Called by any thread. */
+    int readyVersion();
+}

@@ -1,0 +1,15 @@
+package dev.pando.service;
+
+/**
+ * Declares where a transactional service keeps its state, such as in a {@code Sqlite} database. Only Pando's own
+ * modules implement this interface.
+ *
+ * @param <W> what the handler of a command receives to read and write
+ * @param <V> what the handler of a query receives to read
+ * @apiNote Application API.
+ * @since 0.6
+ */
+public interface TransactionalStore<W, V> {
+    /** Returns the internal object with which a member opens the store. Applications have no use for it. */
+    Object provider();
+}

@@ -1,0 +1,25 @@
+package dev.pando.service.store;
+
+import dev.pando.CommandRejectedException;
+import java.util.random.RandomGenerator;
+
+/** The inputs and limits of one run of a handler or a migration on the leader. Used on the state machine thread. */
+public interface Attempt {
+    /** Returns the leader's time since the epoch at the start of the run. {@link EffectStore#apply} receives it too. */
+    long dateMs();
+
+    /** Returns a source of seeds, which is unpredictable except in the simulator. Other members do not have it. */
+    RandomGenerator random();
+
+    /** Returns whether the run has timed out or is no longer needed. A store polls this during long operations. */
+    boolean isCancelled();
+
+    /**
+     * Checks the limits. A store calls this method at each use, and once more after the work has returned. Once the
+     * method has thrown, it always throws, so a handler gains nothing by catching the exception.
+     *
+     * @param changeBytes the encoded size of the changes so far
+     * @throws CommandRejectedException if the run is cancelled, or its effect would not fit into a log entry
+     */
+    void checkLimits(long changeBytes);
+}
