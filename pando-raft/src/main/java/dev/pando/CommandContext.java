@@ -12,7 +12,11 @@ import java.util.random.RandomGenerator;
  */
 public interface CommandContext {
 
-    /** Returns the command's log index. Indexes increase from command to command, possibly with gaps. */
+    /**
+     * Returns the command's log index. Indexes increase from command to command, possibly with gaps.
+     *
+     * @throws IllegalStateException in a transactional service, whose handlers run before their command has an index
+     */
     long index();
 
     /**

@@ -294,7 +294,13 @@ public record Status(
             SNAPSHOT,
 
             /** The {@link Projection} has stopped with an error. Ends when {@link Log#project} is called again. */
-            PROJECTION;
+            PROJECTION,
+
+            /** A transactional service's migration has failed on the leader. Each new leader tries it again. */
+            MIGRATION,
+
+            /** A transactional service's deadline has failed on the leader. Ends when a retry succeeds. */
+            DEADLINE;
 
             /** Returns the name that the CLI, the HTTP API and the metrics use, such as {@code snapshot}. */
             public String label() {

@@ -38,6 +38,7 @@ final class RuntimeArchitectureTest {
             "statemachine.snapshot",
             "statemachine.remedy",
             "statemachine.query",
+            "statemachine.evaluation",
             "statemachine",
             "statemachine.cleanup",
             "statemachine.offline");

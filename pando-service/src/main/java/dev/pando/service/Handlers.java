@@ -7,6 +7,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  * The implementation of a {@link Service}: where it keeps its state, and a handler for each command and query.
  * Immutable: each method that adds a handler returns a copy.
  *
- * <p>Every member runs the handlers of commands, one at a time and in the same order. Such a handler must depend only
- * on the state, the command and the {@link CommandContext}. It may throw a {@linkplain Service#error declared error} or
- * a {@link CommandRejectedException}. Any other exception {@linkplain MachineHaltedException halts} the service. A
- * query's handler must not change the state, and whatever it throws fails only that query.
+ * <p>The handlers of commands run one at a time. In a {@linkplain Service#transactional transactional} service, only the
+ * leader runs them, and any exception fails only its command.
+ *
+ * <p>In other services, every member runs them in the same order. Such a handler must depend only on the state, the
+ * command and the {@link CommandContext}. It may throw a {@linkplain Service#error declared error} or a
+ * {@link CommandRejectedException}. Any other exception {@linkplain MachineHaltedException halts} the service.
+ *
+ * <p>A query's handler must not change the state, and whatever it throws fails only that query.
  *
  * @param <W> the state as the handlers of commands receive it
  * @param <V> the state as the handlers of queries receive it; on the heap, the same type
@@ -139,7 +144,8 @@ public final class Handlers<W, V> {
      *
      * @param nextMs returns the earliest deadline in the state, or {@link StateMachine#NO_DEADLINE}. It runs after each
      *     command, so it must be fast
-     * @param handler handles and removes the deadlines up to {@code context.timeMs()}. Any exception halts the service
+     * @param handler handles and removes the deadlines up to {@code context.timeMs()}. After an exception, a
+     *     transactional service retries the deadline, and any other service halts
      */
     public Handlers<W, V> onDeadline(Store.Work<V, Long> nextMs, VoidHandler<W, CommandContext> handler) {
         Objects.requireNonNull(nextMs, "nextMs");
@@ -149,6 +155,25 @@ public final class Handlers<W, V> {
                     + " Handle all kinds of deadlines in that one.");
         }
         return new Handlers<>(service, placement, commands, queries, new Deadlines<>(nextMs, handler));
+    }
+
+    /**
+     * Sets how long the handler of a transactional service's command or deadline may run. Default: 10 s. After that,
+     * its thread is interrupted, each use of the store throws, and its command fails. Migrations have no timeout.
+     *
+     * @throws IllegalStateException unless the service is {@linkplain Service#transactional transactional}
+     * @since 0.6
+     */
+    public Handlers<W, V> handlerTimeout(Duration timeout) {
+        if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
+            throw new IllegalArgumentException("A handler's timeout must be at least 1 ms, but was " + timeout + ".");
+        }
+        if (!(placement instanceof TransactionalPlacement<W, V> current)) {
+            throw new IllegalStateException("Every member runs the handlers of " + service + " to their end. For a"
+                    + " timeout, implement it with Service.transactional().");
+        }
+        Placement<W, V> changed = new TransactionalPlacement<>(current.provider(), timeout);
+        return new Handlers<>(service, changed, commands, queries, deadlines);
     }
 
     /**

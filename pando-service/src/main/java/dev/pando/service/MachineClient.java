@@ -157,8 +157,8 @@ final class MachineClient implements ServiceClient {
     }
 
     private @Nullable Object valueOf(Object request, Outcome outcome) {
-        if (outcome instanceof Outcome.Duplicate duplicate) {
-            return valueOf(request, firstOf(duplicate));
+        if (outcome instanceof Outcome.Stored stored) {
+            return valueOf(request, decode(stored));
         }
         if (outcome instanceof Outcome.Failure failure) {
             throw exceptionOf(failure);
@@ -174,15 +174,15 @@ final class MachineClient implements ServiceClient {
         }
     }
 
-    private Outcome firstOf(Outcome.Duplicate duplicate) {
-        String first = duplicate.first();
-        if (first == null) {
+    private Outcome decode(Outcome.Stored stored) {
+        String json = stored.json();
+        if (json == null) {
             throw new OutcomeUnknownException("The command with this request key was already applied, but the member"
                     + " lacked the memory to keep its result. Do not retry it; query the state instead. To keep all"
                     + " results, give the members more heap, or lower the limits of Service.keepKeys().");
         }
         try {
-            return service.type().results().decode(first.getBytes(UTF_8));
+            return service.type().results().decode(json.getBytes(UTF_8));
         } catch (IllegalArgumentException e) {
             throw undecodable(e);
         }

@@ -63,9 +63,9 @@ sealed interface Outcome {
     }
 
     /**
-     * The response to a command whose key was already used.
+     * An outcome that was encoded earlier: at the first use of a request key, or by the leader that ran the handler.
      *
-     * @param first the JSON of the first outcome; null if this member has not kept it
+     * @param json null if this member has not kept it
      */
-    record Duplicate(@Nullable String first) implements Outcome {}
+    record Stored(@Nullable String json) implements Outcome {}
 }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Two parts may differ between correct members, and are not compared. The message of an error may depend on the
- * locale or the release. The first outcome of a duplicate has the fields of the release that stored it.
+ * locale or the release. The first outcome of a duplicate has the fields of the release that stored it. A
+ * transactional service responds in the form of a duplicate, because a member need not know the classes of a result.
  */
 final class OutcomeJson {
     private static final SerializedString TYPE = new SerializedString("type");
@@ -72,10 +73,10 @@ final class OutcomeJson {
             writeType(failure.name(), out);
             writeFields(failure, out);
             writeUncompared(failure.message(), out);
-        } else if (outcome instanceof Outcome.Duplicate duplicate) {
+        } else if (outcome instanceof Outcome.Stored stored) {
             writeType(DUPLICATE, out);
             out.writeNull();
-            writeUncompared(duplicate.first(), out);
+            writeUncompared(stored.json(), out);
         }
         out.writeEndObject();
     }
@@ -109,7 +110,7 @@ final class OutcomeJson {
         String name = in.getText();
         moveToValueOf(VALUE, in);
         if (name.equals(DUPLICATE)) {
-            return new Outcome.Duplicate(readUncompared(in));
+            return new Outcome.Stored(readUncompared(in));
         }
         Declarations.Declared declared = declarations.named(name);
         if (declared instanceof RequestType request) {

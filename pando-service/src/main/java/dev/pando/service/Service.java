@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.CommandRejectedException;
 import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.Member;
@@ -126,7 +127,8 @@ public final class Service {
 
     /**
      * Sets the {@linkplain MachineType#withVersion version} that this release implements. The default is the highest
-     * one that was passed to {@code since}, or 0. Raise it when you change what a handler does.
+     * one that was passed to {@code since}, or 0. Unless the service is {@link #transactional}, raise it when you
+     * change what a handler does.
      */
     public Service version(int version) {
         return new Service(declarations, statedKeyLimits, OptionalInt.of(version));
@@ -154,6 +156,24 @@ public final class Service {
 
     private Service with(Declarations changed) {
         return new Service(changed, statedKeyLimits, statedVersion);
+    }
+
+    /**
+     * Starts an implementation in which each command is an ordinary transaction. Only the leader runs a command's
+     * handler, and the log holds its changes. The handler may therefore use the clock, random numbers and any library,
+     * and a release may change it without a version.
+     *
+     * <p>If a handler throws, nothing changes. Its caller receives the declared error, or else a
+     * {@link CommandRejectedException} that names the cause. A handler may run again, for example after a leader
+     * change, and only one run takes effect. It must therefore keep all state in the store.
+     *
+     * <p>The service's version is at least that of the store's last migration. A deployed service cannot switch between
+     * this method and {@link #onStore}, except by an import.
+     *
+     * @since 0.6
+     */
+    public <W, V> Handlers<W, V> transactional(TransactionalStore<W, V> store) {
+        return new Handlers<>(this, TransactionalPlacement.of(Objects.requireNonNull(store, "store")));
     }
 
     /**

@@ -2,31 +2,24 @@ package dev.pando.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
-import dev.pando.QueryType;
-import dev.pando.Queryable;
-import dev.pando.QuotaExceededException;
-import dev.pando.StateMachine;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
 import java.io.UncheckedIOException;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a service: it passes requests to their handlers, and applies a command once per request key. A
- * subclass keeps the state. Runs on the state machine thread, except for {@link #run}.
- *
- * <p>The testkit compares the fields of state machines, so those that hold no state are transient.
+ * The state machine of a service whose handlers every member runs. It applies a command once per request key, and a
+ * subclass keeps the state. Runs on the state machine thread.
  */
-abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>, Queryable<Query<?>, EncodedOutcome> {
+abstract class ServiceMachine<W, V> extends QueryableService<V> {
     private final transient Handlers<W, V> handlers;
     private final transient Service service;
 
     ServiceMachine(Handlers<W, V> handlers) {
+        super(handlers);
         this.handlers = handlers;
         this.service = handlers.service();
     }
@@ -58,26 +51,14 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
 
     private Outcome applyOnce(CommandContext context, RequestKey key, Command<?> command) {
         UsedKey used = keys().find(key.id());
+        key.check(used, keys().size(), service.name());
         if (used != null) {
-            return duplicateOf(used, key);
-        }
-        if (keys().size() >= key.limits().maxKeys()) {
-            throw new QuotaExceededException("Service '" + service.name() + "' keeps " + keys().size()
-                    + " request keys, and its limit is " + key.limits().maxKeys() + ". Retry when older keys have"
-                    + " expired, or change the limits with Service.keepKeys().");
+            return new Outcome.Stored(used.hasOutcome() ? new String(used.outcome, UTF_8) : null);
         }
         Outcome outcome = handle(context, command);
         byte[] encoded = service.type().results().encode(outcome);
-        keys().add(new UsedKey(key.id(), key.fingerprint(), key.limits().expiryAfter(context.timeMs()), encoded));
+        keys().add(key.usedAt(context.timeMs(), encoded));
         return outcome;
-    }
-
-    private static Outcome duplicateOf(UsedKey used, RequestKey key) {
-        if (used.fingerprint != key.fingerprint()) {
-            throw new CommandRejectedException("The request key was already used for a different command. Use a new"
-                    + " key for each request. If retries differ, as in a timestamp, use withKey(key, request).");
-        }
-        return new Outcome.Duplicate(used.hasOutcome() ? new String(used.outcome, UTF_8) : null);
     }
 
     private Outcome handle(CommandContext context, Command<?> command) {
@@ -119,11 +100,6 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
         }
     }
 
-    /** Returns the outcome of a declared error, or empty for any other exception. */
-    private Optional<Outcome> failureOf(Throwable thrown) {
-        return Optional.ofNullable(service.declarations().errorOf(thrown)).map(error -> error.toOutcome(thrown));
-    }
-
     @Override
     public final long nextDeadlineMs() {
         return Math.min(keys().earliestExpiryMs(), applicationDeadlineMs());
@@ -146,40 +122,5 @@ abstract class ServiceMachine<W, V> implements StateMachine<Command<?>, Outcome>
             deadlines.handler().handle(state, context);
             return true;
         }));
-    }
-
-    @Override
-    public final QueryType<Query<?>, EncodedOutcome> queryType() {
-        return service.queries();
-    }
-
-    @Override
-    public final @Nullable EncodedOutcome read(Query<?> query) {
-        if (query instanceof QueryCodec.Changed changed) {
-            EncodedOutcome outcome = readNow(changed.query());
-            return outcome.checksum() == changed.knownChecksum() ? null : outcome;
-        }
-        return readNow(query);
-    }
-
-    /** Runs a query to its end on this thread. */
-    abstract EncodedOutcome readNow(Query<?> query);
-
-    /** Calls a query's handler, on any thread that may use the given state. */
-    final EncodedOutcome run(Query<?> query, V state) throws Exception {
-        RequestType type = service.declarations().request(query.getClass());
-        Outcome outcome;
-        try {
-            outcome = new Outcome.Result(type.name(), handlers.ofQuery(type).handle(state, query), null);
-        } catch (RuntimeException e) {
-            outcome = failureOf(e).orElseThrow(() -> e);
-        }
-        Codec<Outcome> outcomes = service.type().results();
-        return new EncodedOutcome(outcomes.encode(outcome), outcomes);
-    }
-
-    @Override
-    public final Optional<String> waitKeyOfRead(Query<?> query) {
-        return query.waitKey();
     }
 }

@@ -30,7 +30,7 @@ final class StoreMachine<W, V> extends ServiceMachine<W, V>
     private StoreMachine(Handlers<W, V> handlers, Store<W, V> store) {
         super(handlers);
         this.store = store;
-        this.keys = new StoredKeys(store);
+        this.keys = new StoredKeys(new StoreRecords(store));
     }
 
     static <W, V> StoreMachine<W, V> open(

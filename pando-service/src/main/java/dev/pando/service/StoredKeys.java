@@ -3,6 +3,7 @@ package dev.pando.service;
 import dev.pando.StateMachine;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.UsedKey;
+import dev.pando.service.store.Records;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request keys of a service, in the records of its {@link Store}. Numbers in names are hexadecimal.
+ * The request keys of a service, in the {@link Records} of its store. Numbers in names are hexadecimal.
  *
  * <ul>
  *   <li>{@code count} holds the number of keys.
@@ -28,20 +29,20 @@ final class StoredKeys implements KeyTable {
     private static final String EXPIRY = "x";
     private static final int EXPIRY_END = EXPIRY.length() + 2 * Long.BYTES;
 
-    private final Store<?, ?> store;
+    private final Records records;
     private int size;
     private long earliestExpiryMs;
 
-    StoredKeys(Store<?, ?> store) {
-        byte[] count = store.readRecord(COUNT);
-        this.store = store;
+    StoredKeys(Records records) {
+        byte[] count = records.read(COUNT);
+        this.records = records;
         this.size = count == null ? 0 : ByteBuffer.wrap(count).getInt();
-        this.earliestExpiryMs = expiryAt(store.listRecords(EXPIRY, 1), 0);
+        this.earliestExpiryMs = expiryAt(records.list(EXPIRY, 1), 0);
     }
 
     @Override
     public @Nullable UsedKey find(UUID id) {
-        byte[] stored = store.readRecord(KEY + hex(id));
+        byte[] stored = records.read(KEY + hex(id));
         if (stored == null) {
             return null;
         }
@@ -62,7 +63,7 @@ final class StoredKeys implements KeyTable {
         String place = EXPIRY + HEX.toHexDigits(key.expiryMs) + id;
         size++;
         earliestExpiryMs = Math.min(earliestExpiryMs, key.expiryMs);
-        store.writeRecords(Map.of(KEY + id, stored, place, new byte[0], COUNT, encodedSize()), List.of());
+        records.write(Map.of(KEY + id, stored, place, new byte[0], COUNT, encodedSize()), List.of());
     }
 
     @Override
@@ -71,7 +72,7 @@ final class StoredKeys implements KeyTable {
             return;
         }
         // Starting at the earliest expiry spares the store the records that were deleted before.
-        List<String> places = store.listRecords(EXPIRY + HEX.toHexDigits(earliestExpiryMs), MAX_EXPIRED_AT_ONCE + 1);
+        List<String> places = records.list(EXPIRY + HEX.toHexDigits(earliestExpiryMs), MAX_EXPIRED_AT_ONCE + 1);
         List<String> deleted = new ArrayList<>();
         int count = 0;
         for (; count < MAX_EXPIRED_AT_ONCE && expiryAt(places, count) <= nowMs; count++) {
@@ -80,7 +81,7 @@ final class StoredKeys implements KeyTable {
         }
         size -= count;
         earliestExpiryMs = expiryAt(places, count);
-        store.writeRecords(Map.of(COUNT, encodedSize()), deleted);
+        records.write(Map.of(COUNT, encodedSize()), deleted);
     }
 
     private static long expiryAt(List<String> places, int position) {

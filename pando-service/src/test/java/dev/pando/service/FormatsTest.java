@@ -68,7 +68,7 @@ final class FormatsTest {
                 codec,
                 new Outcome.Failure("overdrawn", Map.of("missing", 1L), "No."),
                 hex("{'type':'overdrawn','value':{'missing':1},'@uncompared':'No.'}"));
-        assertFormat(codec, new Outcome.Duplicate("{}"), hex("{'type':'@duplicate','value':null,'@uncompared':'{}'}"));
+        assertFormat(codec, new Outcome.Stored("{}"), hex("{'type':'@duplicate','value':null,'@uncompared':'{}'}"));
     }
 
     private static String snapshotOf(Replica replica) throws IOException {

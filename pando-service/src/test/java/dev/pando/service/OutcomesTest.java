@@ -147,6 +147,6 @@ final class OutcomesTest {
         assertThat(checksum(overdrawn(1, "No.")))
                 .isEqualTo(checksum(overdrawn(1, "Nein.")))
                 .isNotEqualTo(checksum(overdrawn(2, "No.")));
-        assertThat(checksum(new Outcome.Duplicate("{}"))).isEqualTo(checksum(new Outcome.Duplicate(null)));
+        assertThat(checksum(new Outcome.Stored("{}"))).isEqualTo(checksum(new Outcome.Stored(null)));
     }
 }

@@ -21,7 +21,7 @@ final class ContainmentMutants {
                     "A client's command for the wrong kind of state machine enters the log.",
                     RAFT.edit(
                             "runtime/catalog/CommandValidator",
-                            "MachineRegistry.areCompatible(target.kind(), entry.kind())",
+                            "MachineRegistry.acceptsCall(target.kind(), entry.kind())",
                             "!entry.name().isEmpty()")),
             Mutant.of(
                     "halt-stops-all-machines",

@@ -86,6 +86,9 @@ public final class FeatureLevel {
     /** A timer entry may hold the checksum of its state machine's migrations. */
     public static final int MIGRATION_RECORDS = 5;
 
+    /** The log of a transactional service holds the effects of its commands. */
+    public static final int EFFECTS = 5;
+
     /** A member hides the causes of ongoing failures from a client that may not read. Only that member needs this level. */
     public static final int FAILURE_REDACTION = 5;
 

@@ -11,8 +11,10 @@ import dev.pando.client.connection.FailoverConnection;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
+import dev.pando.internal.command.PacedWindow;
 import dev.pando.internal.command.ResultChunks;
 import dev.pando.internal.command.SendQueue;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
@@ -57,6 +59,7 @@ public final class ClientAppender {
     private final HaltFailover halts;
     private final BiConsumer<Consumer<Packet.StatusReply>, Consumer<RaftException>> levelFetcher;
     private final CommandLimit commands = new CommandLimit();
+    private final PacedWindow pace = new PacedWindow();
     private final ResultChunks chunks = new ResultChunks();
 
     /** Appends that have no sequence number yet. */
@@ -73,6 +76,12 @@ public final class ClientAppender {
 
     /** A command that needs more than this waits for a new reading. */
     private final KnownVersions known = new KnownVersions();
+
+    /**
+     * Whether the client has used a state machine other than a service, and so may hold a lock. It then paces the
+     * commands of all services, because it does not know which of them are transactional.
+     */
+    private boolean mayHoldLock;
 
     private boolean isFetchingLevel;
     private boolean isHoldingNewAppends;
@@ -139,7 +148,13 @@ public final class ClientAppender {
             pacer.becameBusy();
             commands.becameBusy(loop.nanoTime());
         }
+        mayHoldLock = mayHoldLock || !isForService(append);
         waiting.add(append);
+    }
+
+    private static boolean isForService(@Nullable ClientAppend append) {
+        return append instanceof ClientCommand<?> command
+                && MachineKinds.isService(MachineKinds.forCalls(command.target().kind()));
     }
 
     public boolean hasAppendsInFlight() {
@@ -349,6 +364,9 @@ public final class ClientAppender {
             haltReason = "";
         }
         window.remove(sequence);
+        if (isForService(append)) {
+            pace.completed();
+        }
         RaftException failure = halt != null ? halt : append.notDoneIn(outcome);
         if (failure != null) {
             completer.fail(append, failure);
@@ -472,6 +490,12 @@ public final class ClientAppender {
                 levelFetcher.accept(this::onLevel, this::onLevelFailure);
             }
             return false;
+        }
+        if (mayHoldLock && isForService(next)) {
+            boolean isAdmitted = pace.admits(window.size(), loop.nanoTime());
+            if (!isAdmitted) {
+                return false;
+            }
         }
         return window.size() < MAX_IN_FLIGHT && (next == null || next.machine() == 0 || commands.admits(window.size()));
     }

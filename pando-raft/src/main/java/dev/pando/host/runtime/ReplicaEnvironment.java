@@ -205,6 +205,11 @@ final class ReplicaEnvironment implements Environment {
     }
 
     @Override
+    public long wallClockMs(EventLoop clock) {
+        return host.environment.wallClockMs(clock);
+    }
+
+    @Override
     public long random() {
         return host.environment.random();
     }

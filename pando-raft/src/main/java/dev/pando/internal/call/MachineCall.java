@@ -9,6 +9,7 @@ public enum MachineCall {
     REQUIRED_ROLE("the command codec's requiredRole()"),
     DESCRIBE_ADMIN_COMMAND("the command codec's auditAction() or requiresAdminOfEverything()"),
     APPLY("apply()"),
+    EVALUATE("a handler"),
     CHECK_VERSION("the check of requiredVersion()"),
     ENCODE_RESULT("the result codec's encode()"),
     RESULT_CHECKSUM("the result codec's resultChecksum()"),

@@ -23,7 +23,19 @@ public final class MachineKinds {
         return kind.equals(SERVICE);
     }
 
+    public static boolean isTransactional(String kind) {
+        return kind.equals(TRANSACTIONAL);
+    }
+
+    /** Returns the kind that counts for calls. A service's callers do not know its mode. */
+    public static String forCalls(String kind) {
+        return isTransactional(kind) ? SERVICE : kind;
+    }
+
     private static int levelOf(String kind) {
+        if (isTransactional(kind)) {
+            return FeatureLevel.EFFECTS;
+        }
         if (isService(kind)) {
             return FeatureLevel.SERVICE_OUTCOMES;
         }

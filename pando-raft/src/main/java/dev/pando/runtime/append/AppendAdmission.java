@@ -16,6 +16,7 @@ import dev.pando.runtime.health.HaltLimit;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
+import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Append;
 import dev.pando.transport.Packet.AppendRefused;
 import dev.pando.transport.Packet.Refusal;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * it with every entry. That also covers entries that the Raft core appends by itself, including those not yet applied
  * when the table was copied.
  */
-final class AppendAdmission {
+final class AppendAdmission implements EvaluationQueue.Admission {
     private static final long MAX_WAITING_BYTES = 16 << 20;
     static final Refusal NOT_READY = busy("The leader is changing or has just changed; retry.");
     private static final Refusal RAISING = busy("The leader is raising the protocol level; retry.");
@@ -54,6 +55,9 @@ final class AppendAdmission {
     private final SessionTable appliedSessions;
     private final CommandValidator validator;
     private final SeedWriteGate seedGate;
+
+    /** Null unless this member has a transactional service. */
+    private final @Nullable EvaluationQueue evaluations;
 
     /** The sessions at the end of this leader's log; null unless this member is a leader that is ready. */
     private @Nullable SessionTable latestSessions;
@@ -67,23 +71,36 @@ final class AppendAdmission {
     private long waitingBytes;
 
     AppendAdmission(
-            NodeContext node, SessionTable appliedSessions, CommandValidator validator, SeedWriteGate seedGate) {
+            NodeContext node, SessionTable appliedSessions, CommandValidator validator, SeedWriteGate seedGate, @Nullable EffectSource effects) {
         this.node = node;
         this.closer = new SessionCloser(node);
         this.appliedSessions = appliedSessions;
         this.validator = validator;
         this.seedGate = seedGate;
+        this.evaluations = effects == null || validator.evaluated().isEmpty() ? null : new EvaluationQueue(node, this, validator.evaluated(), effects);
     }
 
-    /** @param sender the member whose own session the append is in; null for a client */
-    void propose(Append append, @Nullable MemberId sender, Consumer<AppendRefused> reject) {
+    void propose(AppendRequest request) {
+        propose(request, evaluations);
+    }
+
+    @Override
+    public void decide(AppendRequest request) {
+        propose(request, null);
+    }
+
+    /** @param queue null if the request need not wait there */
+    private void propose(AppendRequest request, @Nullable EvaluationQueue queue) {
+        Append append = request.append();
+        MemberId sender = request.sender();
+        Consumer<AppendRefused> reject = request.reject();
         if (!node.isLeader()) {
             reject.accept(rejection(append, node.rejections().notLeader(), 0));
             return;
         }
         SessionTable table = latestSessions;
         if (table == null || isTransferring()) {
-            if (!waitUntilReady(LoopHandlers.weight(append), () -> propose(append, sender, reject))) {
+            if (!waitUntilReady(LoopHandlers.weight(append), () -> propose(request))) {
                 reject.accept(rejection(append, NOT_READY, 0));
             }
             return;
@@ -99,6 +116,8 @@ final class AppendAdmission {
             renew(append, session, reject);
         } else if (alone != null && !mayBlockSkip(session)) { // the session may be restored from a backup
             reject.accept(rejection(append, alone, 0));
+        } else if (queue != null && queue.mustHold(append)) {
+            queue.add(request, session);
         } else {
             admit(append, session, reject);
         }
@@ -155,9 +174,7 @@ final class AppendAdmission {
     private void admit(Append append, Session session, Consumer<AppendRefused> reject) {
         long next = session.lastSequence() + 1;
         if (append.firstSequence() > next) {
-            String detail =
-                    String.format(Locale.ROOT, "The session expects sequence number %d; retry from there.", next);
-            reject.accept(rejection(append, new Refusal(Refusal.Code.OUT_OF_SEQUENCE, null, detail), next));
+            reject.accept(outOfSequence(append, next));
             return;
         }
         // Skip duplicates: their sender gets its acknowledgement when the original entries are applied.
@@ -192,6 +209,13 @@ final class AppendAdmission {
                 return;
             }
         }
+        if (unusable == null && validator.needsEvaluation(append.machine())) {
+            unusable = validator.evaluated().rejection(append.machine());
+            if (unusable.code() != Refusal.Code.INVALID) {
+                reject.accept(rejection(append, unusable, next));
+                return;
+            }
+        }
         Refusal failure = null;
         int valid = 0;
         for (int i = 0; i < fresh.size() && failure == null; i++) {
@@ -215,6 +239,7 @@ final class AppendAdmission {
             reject.accept(rejection(append, failure, session.lastSequence() + 1));
         } else if (append.machine() == OperatorEntries.MACHINE) {
             validator.skipCheck().appended();
+            validator.evaluated().makeAllDue(); // the skipped effect may have removed a deadline
         }
     }
 
@@ -253,6 +278,47 @@ final class AppendAdmission {
                 new Session.Run(next, payloads.size(), first, node.term()),
                 node.core().lastTimeMs());
         return null;
+    }
+
+    @Override
+    public boolean isAccepting() {
+        return latestSessions != null && node.isLeader() && !isTransferring();
+    }
+
+    @Override
+    public @Nullable Session sessionToEvaluate(Append append) {
+        Session session = sessionOf(append, refresh(Objects.requireNonNull(latestSessions)));
+        return session != null && mayEvaluate(append.machine(), append.target(), session.owner()) ? session : null;
+    }
+
+    @Override
+    public boolean mayEvaluate(int machine) {
+        return mayEvaluate(machine, null, node.self());
+    }
+
+    private boolean mayEvaluate(int machine, Packet.@Nullable MachineRef target, @Nullable MemberId sender) {
+        return validator.evaluated().canEvaluate(machine)
+                && validator.needsEvaluation(machine)
+                && seedGate.obstacle() == null
+                && validator.checkMachine(machine, target, sender) == null
+                && !validator.haltLimit().rejects(machine);
+    }
+
+    @Override
+    public boolean append(@Nullable Session session, int machine, List<byte[]> payloads) {
+        if (session != null) {
+            Refusal failure = appendAll(session, machine, payloads);
+            return failure == null;
+        }
+        long index = node.propose(new Proposal(EntryKind.DATA, 0, 0, machine, payloads));
+        if (index != 0) {
+            validator.accept(machine);
+        }
+        return index != 0;
+    }
+
+    @Nullable EvaluationQueue evaluations() {
+        return evaluations;
     }
 
     /** Proposes the entry that opens a session, unless the log already has it. The owner is null for a client. */
@@ -356,6 +422,9 @@ final class AppendAdmission {
 
     void leaderChanged() {
         latestSessions = null;
+        if (evaluations != null) {
+            evaluations.clear();
+        }
         waiting.clear();
         setWaitingBytes(0);
         becomeReady();
@@ -380,6 +449,9 @@ final class AppendAdmission {
         }
         configurationIndex = 0;
         latestSessions = refresh(appliedSessions.copy());
+        if (evaluations != null) {
+            evaluations.open();
+        }
         resumeWaiting();
     }
 
@@ -395,5 +467,10 @@ final class AppendAdmission {
 
     static AppendRefused rejection(Append append, Refusal reason, long expectedSequence) {
         return new AppendRefused(append.session(), append.firstSequence(), reason, expectedSequence);
+    }
+
+    static AppendRefused outOfSequence(Append append, long next) {
+        String detail = String.format(Locale.ROOT, "The session expects sequence number %d; retry from there.", next);
+        return rejection(append, new Refusal(Refusal.Code.OUT_OF_SEQUENCE, null, detail), next);
     }
 }

@@ -37,6 +37,7 @@ public final class AppendRouter {
     private final CommandValidator validator;
     private final PeerConnections peers;
     private final AppendAdmission admission;
+    private final @Nullable EvaluationQueue evaluations;
     private final GroupCommit groupCommit;
     private final SessionOpener opener;
     private final ClientAcknowledger clients;
@@ -55,12 +56,14 @@ public final class AppendRouter {
             SeedWriteGate seedGate,
             PeerConnections peers,
             @Nullable CommandResultSource results,
+            @Nullable EffectSource effects,
             LongSupplier syncNanos) {
         this.node = node;
         this.sessions = sessions;
         this.memberSession = memberSession;
         this.results = results;
-        this.admission = new AppendAdmission(node, sessions, validator, seedGate);
+        this.admission = new AppendAdmission(node, sessions, validator, seedGate, effects);
+        this.evaluations = admission.evaluations();
         this.groupCommit = new GroupCommit(node.loop(), syncNanos);
         this.validator = validator;
         this.peers = peers;
@@ -116,10 +119,11 @@ public final class AppendRouter {
 
     /** Handles an append that another member sent to this one as leader, for itself or for a client. */
     public void fromMember(Connection connection, MemberId sender, Packet.Append append) {
+        Runnable onAppended = () -> awaitedIndexes.put(sender, node.core().lastIndex());
+        MemberId owner = append.forwarded() ? null : sender;
         inNextBatch(append, () -> {
-            admission.propose(
-                    append, append.forwarded() ? null : sender, rejection -> node.respond(connection, rejection));
-            awaitedIndexes.put(sender, node.core().lastIndex());
+            admission.propose(new AppendRequest(append, owner, rejection -> node.respond(connection, rejection), onAppended));
+            onAppended.run();
         });
     }
 
@@ -173,7 +177,7 @@ public final class AppendRouter {
 
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {
         if (node.isLeader()) {
-            inNextBatch(append, () -> admission.propose(append, sender, reject));
+            inNextBatch(append, () -> admission.propose(new AppendRequest(append, sender, reject, () -> {})));
         } else if (isTooLargeForLeader(append)) {
             int bytes = append.payloads().get(0).length; // so large a payload is alone in its packet
             String why = OversizedPayloads.reason(bytes, node.entryLimit().forCalls());
@@ -262,6 +266,7 @@ public final class AppendRouter {
         admission.becomeReady();
         if (node.isLeader()) {
             reportCommit(entries);
+            advanceEvaluations();
         }
     }
 
@@ -277,6 +282,9 @@ public final class AppendRouter {
 
     /** Drops the appends that wait for the next batch, because the node has stopped. */
     public void stop() {
+        if (evaluations != null) {
+            evaluations.clear();
+        }
         groupCommit.clear();
     }
 
@@ -296,8 +304,25 @@ public final class AppendRouter {
 
     public void tick() {
         admission.tick();
+        advanceEvaluations();
         held.tick();
         inTransit.tick(isLinkToLeaderBusy());
+    }
+
+    private void advanceEvaluations() {
+        if (evaluations != null) {
+            evaluations.advance();
+        }
+    }
+
+    /** Returns whether no command waits for its evaluation. */
+    public boolean isIdle() {
+        return evaluations == null || evaluations.isIdle();
+    }
+
+    /** See {@link EvaluationQueue#dueMs}. */
+    public long evaluationDueMs() {
+        return evaluations == null ? Long.MAX_VALUE : evaluations.dueMs();
     }
 
     /** Stops reporting on one session of a client that uses many: it is idle, or was evicted from the connection. */

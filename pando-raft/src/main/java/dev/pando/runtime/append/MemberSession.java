@@ -11,6 +11,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.AppendBatcher;
 import dev.pando.internal.command.InflightWindow;
+import dev.pando.internal.command.PacedWindow;
 import dev.pando.internal.command.SendQueue;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.limit.OversizedPayloads;
@@ -39,6 +40,8 @@ public final class MemberSession {
     private static final int MAX_BACKOFF_TICKS = 16;
 
     private final AppendBatcher<PendingAppend<?>> batcher;
+    private final EventLoop loop;
+    private final PacedWindow pace = new PacedWindow();
     private final Executor callbacks;
     private final int retryTicks;
     private final Precheck precheck;
@@ -102,6 +105,11 @@ public final class MemberSession {
             return null;
         }
 
+        /** Returns whether the leader runs a state machine's commands before it appends them. */
+        default boolean isEvaluated(int machine) {
+            return false;
+        }
+
         static Precheck of(CommandValidator validator, EntryLimit entryLimit) {
             return new Precheck() {
                 @Override
@@ -117,6 +125,11 @@ public final class MemberSession {
                 @Override
                 public boolean isLevelPending() {
                     return validator.isLevelPending();
+                }
+
+                @Override
+                public boolean isEvaluated(int machine) {
+                    return validator.evaluated().contains(machine);
                 }
             };
         }
@@ -135,6 +148,7 @@ public final class MemberSession {
             Precheck precheck,
             Route route) {
         this.batcher = new AppendBatcher<>(loop, batchExecutor, this::add);
+        this.loop = loop;
         this.callbacks = callbacks;
         this.retryTicks = retryTicks;
         this.precheck = precheck;
@@ -262,6 +276,9 @@ public final class MemberSession {
     private PendingAppend<?> removeFirst() {
         PendingAppend<?> append = window.remove(window.first());
         append.releasePayload();
+        if (precheck.isEvaluated(append.machine())) {
+            pace.completed();
+        }
         return append;
     }
 
@@ -427,6 +444,13 @@ public final class MemberSession {
     private boolean hasCapacity() {
         if (!window.isEmpty() && (isSentAlone(window.get(window.first())) || isSentAlone(unsent.peek()))) {
             return false;
+        }
+        PendingAppend<?> next = unsent.peek();
+        if (next != null && precheck.isEvaluated(next.machine())) {
+            boolean isAdmitted = pace.admits(window.size(), loop.nanoTime());
+            if (!isAdmitted) {
+                return false;
+            }
         }
         return !awaitsLevel && window.size() < MAX_IN_FLIGHT && window.bytes() < MAX_IN_FLIGHT_BYTES;
     }

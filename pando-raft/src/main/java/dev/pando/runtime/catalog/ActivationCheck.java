@@ -1,7 +1,9 @@
 package dev.pando.runtime.catalog;
 
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
 import java.util.function.BooleanSupplier;
@@ -81,8 +83,7 @@ public final class ActivationCheck {
         if (hasAlarm.getAsBoolean()) {
             return false;
         }
-        boolean hasNoCommands = usage.coversSnapshot() && !usage.isUsed(MachineIds.of(name));
-        if (hasNoCommands) {
+        if (hasNoCommands(name)) {
             return true;
         }
         if (!node.hasAppliedOwnTerm()) {
@@ -93,5 +94,21 @@ public final class ActivationCheck {
         }
         return node.configuration().fullMembers().stream()
                 .allMatch(server -> health.hasRunTo(server.id(), replayIndex) && !isUnconfirmed.test(server.id()));
+    }
+
+    /**
+     * Returns whether a transactional service has yet to migrate its data to a version. A migration may fail, and the
+     * previous release must then still start, so the version is activated only afterwards.
+     */
+    boolean awaitsMigration(CatalogEntry entry, int version) {
+        if (!MachineKinds.isTransactional(entry.kind()) || hasNoCommands(entry.name())) {
+            return false;
+        }
+        MachineProgress machines = usage.progress();
+        return machines == null || machines.readyVersionOf(MachineIds.of(entry.name())) < version;
+    }
+
+    private boolean hasNoCommands(String name) {
+        return usage.coversSnapshot() && !usage.isUsed(MachineIds.of(name));
     }
 }

@@ -16,6 +16,7 @@ import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.Commands;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.runtime.context.MachineRegistry;
@@ -52,6 +53,7 @@ public final class CommandValidator {
     private final MachineVersions versions;
     private final CallTracker calls;
     private final MigrationRecorder migrations;
+    private final EvaluatedMachines evaluated;
 
     /** The catalog that {@link #byId} indexes. */
     private List<CatalogEntry> indexed = List.of();
@@ -73,6 +75,7 @@ public final class CommandValidator {
         this.migrations = new MigrationRecorder(node, usage);
         this.skipCheck = new SkipCheck(node, health);
         this.haltLimit = new HaltLimit(node, health, skipCheck);
+        this.evaluated = new EvaluatedMachines(node, registry, usage, versions, levels, haltLimit);
         this.node = node;
         this.registry = registry;
         this.members = members;
@@ -186,7 +189,7 @@ public final class CommandValidator {
         if (!target.name().equals(entry.name())) {
             return describeUnknown(0, target);
         }
-        return target.kind().isEmpty() || MachineRegistry.areCompatible(target.kind(), entry.kind())
+        return MachineRegistry.acceptsCall(target.kind(), entry.kind())
                 ? null
                 : "The cluster's state machine " + Mismatches.describe(entry.name(), entry.kind()) + " is not of kind '"
                         + target.kind() + "'. Check the name, and the type that it is used with.";
@@ -339,6 +342,16 @@ public final class CommandValidator {
 
     public boolean isHalted() {
         return usage.isHalted();
+    }
+
+    public EvaluatedMachines evaluated() {
+        return evaluated;
+    }
+
+    /** Returns whether the log holds a state machine's effects instead of its commands, even if this member lacks it. */
+    public boolean needsEvaluation(int machine) {
+        CatalogEntry entry = listed(machine);
+        return entry == null ? evaluated.contains(machine) : MachineKinds.isTransactional(entry.kind());
     }
 
     public SkipCheck skipCheck() {

@@ -1,6 +1,7 @@
 package dev.pando.runtime.catalog;
 
 import dev.pando.internal.evolution.MigrationProgress;
+import dev.pando.internal.service.Evaluator;
 import org.jspecify.annotations.Nullable;
 
 /** What the catalog needs to know of this member's state machines. Called by any thread. */
@@ -19,4 +20,10 @@ public interface MachineProgress {
 
     /** Returns why a state machine is halted, or null if none is. */
     @Nullable String haltMessage(boolean ignoringRawEntries);
+
+    /** Returns why this state machine is halted, or null if it is not. */
+    @Nullable String haltOf(int machine);
+
+    /** See {@link Evaluator#readyVersion}. Returns 0 unless the state machine is a running evaluator. */
+    int readyVersionOf(int machine);
 }

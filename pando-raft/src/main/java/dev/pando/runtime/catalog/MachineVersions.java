@@ -59,6 +59,14 @@ public final class MachineVersions {
         if (entry.isRetired()) {
             return entry;
         }
+        int agreed = agreed(entry);
+        int version = check.awaitsMigration(entry, agreed) ? entry.version() : agreed;
+        return new CatalogEntry(
+                entry.name(), entry.kind(), /* isRetired= */ false, version, CommandRandom.seedOf(node.cluster()));
+    }
+
+    /** Returns the version that all members are known to run, which is at least the active one. Called on the leader. */
+    int agreed(CatalogEntry entry) {
         int commonVersion = MachineRegistry.versionIn(declared, entry.name());
         if (commonVersion > entry.version()) {
             for (Server server : node.configuration().fullMembers()) {
@@ -66,9 +74,7 @@ public final class MachineVersions {
             }
         }
         boolean isDue = commonVersion > entry.version() && check.haveAllReplayed(entry.name());
-        int version = isDue ? commonVersion : entry.version();
-        return new CatalogEntry(
-                entry.name(), entry.kind(), /* isRetired= */ false, version, CommandRandom.seedOf(node.cluster()));
+        return isDue ? commonVersion : entry.version();
     }
 
     /** Returns the version that a member declares. A member that is unreachable, too old or halted counts with 0. */

@@ -1,6 +1,7 @@
 package dev.pando.runtime.catalog;
 
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -68,6 +69,8 @@ final class Mismatches {
             case "pando/lock" -> "ReplicatedLock.register or LeaderElection.register";
             case "pando/queue" -> "ReplicatedQueue.register";
             case "pando/counter" -> "ReplicatedCounter.register";
+            case "service" -> "Service.onHeap or onStore; a service changes its mode only by an import";
+            case MachineKinds.TRANSACTIONAL -> "Service.transactional";
             default -> "RaftOptions.machine";
         };
     }

@@ -6,6 +6,7 @@ import dev.pando.RegisteredMachine;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.service.CommandRewriter;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -44,7 +45,15 @@ public final class MachineRegistry {
      * kind of its own state machine, but that state machine is never a recipe.
      */
     public static boolean areCompatible(String kind, String other) {
+        if (MachineKinds.isTransactional(kind) != MachineKinds.isTransactional(other)) {
+            return false;
+        }
         return kind.equals(other) || ((kind.isEmpty() || other.isEmpty()) && !(kind + other).startsWith("pando/"));
+    }
+
+    /** Returns whether a call that states one kind may use a state machine of another. */
+    public static boolean acceptsCall(String stated, String kind) {
+        return stated.isEmpty() || areCompatible(MachineKinds.forCalls(stated), MachineKinds.forCalls(kind));
     }
 
     /** Returns whether a member that has registered these state machines can run one of the catalog. */
@@ -134,7 +143,7 @@ public final class MachineRegistry {
                     + "; its id belongs to " + describe(registered.name(), registered.kind())
                     + ". Correct the name.");
         }
-        if (!target.kind().isEmpty() && !areCompatible(target.kind(), registered.kind())) {
+        if (!acceptsCall(target.kind(), registered.kind())) {
             return withRegistered("The call is for state machine " + describe(target.name(), target.kind())
                     + ", but this member has " + describe(registered.name(), registered.kind())
                     + ". Use the type that the members registered, or another name.");
@@ -172,7 +181,7 @@ public final class MachineRegistry {
             return withRegistered("has no state machine '" + type.name()
                     + "'. Register it with RaftOptions.machine on all members before they start.");
         }
-        if (!own.kind().equals(type.kind())) {
+        if (!MachineKinds.forCalls(own.kind()).equals(MachineKinds.forCalls(type.kind()))) {
             return "has state machine " + describe(own.name(), own.kind()) + ", but the call is for "
                     + describe(type.name(), type.kind()) + ". Check the name, and the type that it is used with.";
         }

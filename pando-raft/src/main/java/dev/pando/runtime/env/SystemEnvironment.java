@@ -123,6 +123,11 @@ public final class SystemEnvironment implements Environment {
     }
 
     @Override
+    public long wallClockMs(EventLoop clock) {
+        return System.currentTimeMillis();
+    }
+
+    @Override
     public long random() {
         long bits = random.nextLong();
         return bits == 0 ? 1 : bits;

@@ -84,7 +84,7 @@ public final class HaltLimit {
         return waitedNanos < TRANSFER_TIMEOUTS * node.config().electionTimeoutNanos() && mayHaveHealthyVoter();
     }
 
-    private boolean mayHaveHealthyVoter() {
+    public boolean mayHaveHealthyVoter() {
         for (Server voter : node.configuration().voters()) {
             boolean isOtherFullVoter = !voter.id().equals(node.self()) && !voter.isWitness();
             if (isOtherFullVoter

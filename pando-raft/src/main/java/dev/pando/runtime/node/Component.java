@@ -47,6 +47,11 @@ enum Component {
         }
 
         @Override
+        boolean isIdle(RaftNode node, NodeComponents components) {
+            return components.appends.isIdle();
+        }
+
+        @Override
         void stop(RaftNode node, NodeComponents components, RaftException reason) {
             components.appends.stop();
         }

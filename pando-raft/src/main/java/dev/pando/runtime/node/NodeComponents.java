@@ -4,6 +4,7 @@ import dev.pando.core.Ready;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AcceptedCalls;
 import dev.pando.runtime.append.AppendRouter;
+import dev.pando.runtime.append.EffectSource;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.catalog.ActivationCheck;
 import dev.pando.runtime.catalog.CatalogManager;
@@ -243,9 +244,10 @@ public final class NodeComponents {
         PressureCompaction.Machines snapshotter = config.isWitness() ? witnessCompaction : machines;
         pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
         compactions = new CompactionRequests(node, resources, compactor, retention, snapshotter);
+        EffectSource effects = machines == null ? null : machines.evaluator();
         appends =
-                new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines, this::syncNanos);
-        timers = machines == null ? null : new TimerScheduler(node, machines, validator);
+                new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines, effects, this::syncNanos);
+        timers = machines == null ? null : new TimerScheduler(node, machines, validator, appends::evaluationDueMs);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
         sessionCleanup = new SessionCleanup(node, sessions, machines);
         divergence = machines == null

@@ -12,6 +12,7 @@ import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.evolution.MigrationProgress;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.catalog.MachineProgress;
@@ -28,6 +29,7 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.PressureCompaction;
+import dev.pando.runtime.statemachine.evaluation.BatchEvaluator;
 import dev.pando.runtime.statemachine.halt.AppliedHistory;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
@@ -90,6 +92,7 @@ public final class StateMachineRunner
     private final EntryApplier applier;
     private final SkipApplier skips;
     private final StoreRepair storeRepair;
+    private final BatchEvaluator evaluator;
 
     /** Supplies the entries to apply. It is separate from the listeners' dispatcher to avoid a thread hop. */
     private final EntryDispatcher dispatcher;
@@ -146,6 +149,7 @@ public final class StateMachineRunner
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots, batchLimit);
+        this.evaluator = new BatchEvaluator(node, resources, machines, halts, indexWaiters, monitor.failures(), () -> progressed(Objects.requireNonNull(machines.state())));
         this.dispatcher = new EntryDispatcher(
                 loop,
                 resources.store(),
@@ -171,6 +175,7 @@ public final class StateMachineRunner
 
     public void tick() {
         batchLimit.tick(appliedIndex(), node.appliedIndex());
+        evaluator.timeout().tick();
         stuck.tick();
     }
 
@@ -324,6 +329,26 @@ public final class StateMachineRunner
             }
         }
         return null;
+    }
+
+    @Override
+    public @Nullable String haltOf(int machine) {
+        Halt halt = halts.of(machine);
+        return halt == null ? null : halt.message();
+    }
+
+    @Override
+    public int readyVersionOf(int machine) {
+        for (HostedMachine<?, ?> instance : machines.all()) {
+            if (instance.id() == machine && instance.machine() instanceof Evaluator<?> running) {
+                return running.readyVersion();
+            }
+        }
+        return 0;
+    }
+
+    public BatchEvaluator evaluator() {
+        return evaluator;
     }
 
     /** Returns whether the current snapshot may hold a state that is known to be wrong. */
@@ -569,6 +594,7 @@ public final class StateMachineRunner
     private void progressed(AppliedState state) {
         machines.endBatch();
         storeRepair.check(state.index());
+        evaluator.afterApplying();
         initialFiles.afterBatch(state.index());
         machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified

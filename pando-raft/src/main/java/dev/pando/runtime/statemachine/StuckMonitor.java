@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * of several seconds, and <em>slow</em> after half of that limit:
  *
  * <ul>
- *   <li>One call into the application has not returned.
+ *   <li>One call into the application has not returned. For a transactional handler, the time counts from its
+ *       timeout.
  *   <li>Entries wait to be applied, and the state machine loop neither finishes a call nor runs a further task.
  *   <li>A state machine's store reports a write stall.
  * </ul>
@@ -127,6 +128,10 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         sampleCall(elapsedNanos);
         sampleProgress(elapsedNanos);
         sampleStall(elapsedNanos);
+        if (runner.evaluator().timeout().isRunning()) {
+            callNanos = 0;
+            waitingNanos = 0;
+        }
         boolean isSlow = Math.max(stallNanos, Math.max(callNanos, waitingNanos)) >= limitNanos / 2;
         if (isSlow && !runner.isRestoring()) {
             slowUntilNanos = now + SLOW_PERIOD_FACTOR * limitNanos;

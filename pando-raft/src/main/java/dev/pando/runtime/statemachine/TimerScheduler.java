@@ -7,6 +7,7 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Makes replicated time advance in the log while a state machine has a deadline. The leader appends a timer entry (a
@@ -24,12 +25,16 @@ public final class TimerScheduler {
     private final StateMachineRunner runner;
     private final CommandValidator validator;
 
+    /** The next deadline of a transactional service, which needs the time to advance, but no timer entry. */
+    private final LongSupplier evaluationDueMs;
+
     /** The index and term of this member's last timer entry. The deadlines are stale until it is applied. */
     private long timerIndex;
 
     private long timerTerm;
 
-    public TimerScheduler(NodeContext node, StateMachineRunner runner, CommandValidator validator) {
+    public TimerScheduler(NodeContext node, StateMachineRunner runner, CommandValidator validator, LongSupplier evaluationDueMs) {
+        this.evaluationDueMs = evaluationDueMs;
         this.node = node;
         this.runner = runner;
         this.validator = validator;
@@ -42,7 +47,8 @@ public final class TimerScheduler {
         recordMigrations();
         boolean isTimerPending = timerTerm == node.term() && runner.appliedIndex() < timerIndex;
         long nowMs = node.core().replicatedTimeMs();
-        long earliestMs = StateMachine.NO_DEADLINE;
+        long evaluationMs = evaluationDueMs.getAsLong();
+        long earliestMs = evaluationMs > nowMs ? evaluationMs : StateMachine.NO_DEADLINE;
         for (Map.Entry<Integer, Long> deadline : runner.deadlines().entrySet()) {
             if (deadline.getValue() > nowMs) {
                 earliestMs = Math.min(earliestMs, deadline.getValue());
@@ -58,7 +64,7 @@ public final class TimerScheduler {
 
     /** Returns the replicated time until {@link #tick} next has an entry to append; {@code Long.MAX_VALUE} for never. */
     public long msUntilDue() {
-        long deadlineMs = runner.deadlines().values().stream().reduce(StateMachine.NO_DEADLINE, Math::min);
+        long deadlineMs = runner.deadlines().values().stream().reduce(evaluationDueMs.getAsLong(), Math::min);
         if (!node.isLeader() || deadlineMs == StateMachine.NO_DEADLINE) {
             return Long.MAX_VALUE;
         }

@@ -1,5 +1,7 @@
 package dev.pando.service.keys;
 
+import dev.pando.CommandRejectedException;
+import dev.pando.QuotaExceededException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RequestKey(UUID id, long fingerprint, KeyLimits limits) {
     private static final int MAX_LENGTH = 256;
-    private static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
+    public static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
 
     public static UUID idOf(@Nullable String key) {
         if (key == null || key.isBlank()) {
@@ -32,6 +34,27 @@ public record RequestKey(UUID id, long fingerprint, KeyLimits limits) {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every JDK has SHA-256.", e);
         }
+    }
+
+    /**
+     * Rejects a key that was used for another command, and a new key beyond the limit.
+     *
+     * @param used null if the key is new
+     */
+    public void check(@Nullable UsedKey used, int keptKeys, String service) {
+        if (used != null && used.fingerprint != fingerprint) {
+            throw new CommandRejectedException("The request key was already used for a different command. Use a new"
+                    + " key for each request. If retries differ, as in a timestamp, use withKey(key, request).");
+        }
+        if (used == null && keptKeys >= limits.maxKeys()) {
+            throw new QuotaExceededException("Service '" + service + "' keeps " + keptKeys
+                    + " request keys, and its limit is " + limits.maxKeys() + ". Retry when older keys have"
+                    + " expired, or change the limits with Service.keepKeys().");
+        }
+    }
+
+    public UsedKey usedAt(long timeMs, byte[] outcome) {
+        return new UsedKey(id, fingerprint, limits.expiryAfter(timeMs), outcome);
     }
 
     public byte[] encode() {

@@ -23,6 +23,7 @@ import dev.pando.internal.evolution.MigrationProgress;
 import dev.pando.internal.evolution.MigrationRecord;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.internal.service.Migratable;
 import dev.pando.runtime.divergence.ResultChecksums;
@@ -44,6 +45,7 @@ public final class HostedMachine<C, R> {
     private final ResultFormat<R> format;
     private final int id;
     private final StateMachine<C, R> machine;
+    private final @Nullable Evaluator<R> evaluator;
     private final @Nullable StoreContext store;
     private final CallTracker calls;
     private final EntryContext context = new EntryContext();
@@ -94,6 +96,7 @@ public final class HostedMachine<C, R> {
 
     private @Nullable Throwable batchFailure;
 
+    @SuppressWarnings("unchecked") // an evaluator has the result type of its state machine
     private HostedMachine(
             MachineType<C, R> type, StateMachine<C, R> machine, @Nullable StoreContext store, CallTracker calls) {
         this.calls = calls;
@@ -101,6 +104,7 @@ public final class HostedMachine<C, R> {
         this.type = type;
         this.id = type.id();
         this.machine = machine;
+        this.evaluator = machine instanceof Evaluator<?> ? (Evaluator<R>) machine : null;
         this.record = InstanceRecord.of(machine);
         this.needsReset = record.isUsed();
         this.format = new ResultFormat<>(type);
@@ -287,6 +291,13 @@ public final class HostedMachine<C, R> {
         return batchFailure;
     }
 
+    /** Records that the store has failed while evaluating a batch. The next {@link #endBatch} returns the cause. */
+    public void failBatch(Throwable cause) {
+        if (batchFailure == null) {
+            batchFailure = cause;
+        }
+    }
+
     public int id() {
         return id;
     }
@@ -323,6 +334,9 @@ public final class HostedMachine<C, R> {
 
     private CommandOutcome<R> decodeAndApply(long index, LogEntry first, ByteBuffer payload, CatalogHistory catalogs) {
         context.moveTo(index, first, catalogs);
+        if (evaluator != null) {
+            return applyEffect(evaluator, payload);
+        }
         // Looking up the level allocates, so only a codec that needs it pays for that.
         C command = type.commands() instanceof LevelAwareCodec<C> codec
                 ? codec.decode(payload, context.protocolLevel())
@@ -344,6 +358,19 @@ public final class HostedMachine<C, R> {
         }
         updateDeadline();
         return outcome;
+    }
+
+    private CommandOutcome<R> applyEffect(Evaluator<R> target, ByteBuffer effect) {
+        handleDeadline();
+        calls.moveTo(MachineCall.APPLY);
+        CommandOutcome<R> applied;
+        try {
+            applied = outcome(target.applyEffect(context, effect));
+        } catch (CommandRejectedException rejection) {
+            applied = new CommandOutcome<>(null, rejection.getMessage());
+        }
+        updateDeadline();
+        return applied;
     }
 
     /** Encodes a command's outcome and adds it to the {@link #checksums}. Any exception comes from the codec. */

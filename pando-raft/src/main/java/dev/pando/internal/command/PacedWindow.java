@@ -1,0 +1,42 @@
+package dev.pando.internal.command;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits how many commands of a transactional service a session numbers ahead. The leader appends a session's entries
+ * in order, so a lock's renewal waits for the handlers of all numbered commands, but overtakes the others.
+ *
+ * <p>The limit grows while it holds commands back. After each period, it falls to the number of commands that completed
+ * in that period. The numbered commands therefore take about one period. Runs on the sender's event loop.
+ */
+public final class PacedWindow {
+    static final int MIN_COMMANDS = 4;
+    static final int MAX_COMMANDS = 256;
+    static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private int limit = MIN_COMMANDS;
+    private boolean isHoldingBack;
+    private long periodStartNanos;
+    private long completedInPeriod;
+
+    /** Returns whether another command may be numbered while so many appends are in flight. */
+    public boolean admits(int inFlight, long nowNanos) {
+        long elapsedNanos = Math.abs(nowNanos - periodStartNanos); // the clock's origin is arbitrary
+        if (elapsedNanos >= PERIOD_NANOS) {
+            long completedPerPeriod = completedInPeriod / (elapsedNanos / PERIOD_NANOS);
+            limit = (int) Math.max(MIN_COMMANDS, Math.min(limit, completedPerPeriod));
+            periodStartNanos = nowNanos;
+            completedInPeriod = 0;
+        }
+        isHoldingBack = inFlight >= limit;
+        return !isHoldingBack;
+    }
+
+    /** Counts an append that has left the window. */
+    public void completed() {
+        completedInPeriod++;
+        if (isHoldingBack) {
+            limit = Math.min(MAX_COMMANDS, limit + 1);
+        }
+    }
+}

@@ -1,0 +1,290 @@
+package dev.pando.runtime.append;
+
+import dev.pando.internal.service.Evaluator;
+import dev.pando.runtime.append.EvaluationBatch.Command;
+import dev.pando.runtime.append.EvaluationBatch.Result;
+import dev.pando.runtime.catalog.EvaluatedMachines;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.session.Session;
+import dev.pando.transport.Packet.Append;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the commands of {@link Evaluator}s on the leader, has them evaluated in batches, and appends their effects. A
+ * session's sequence numbers have no gaps, so its other appends wait behind those commands. Runs on the node's loop.
+ *
+ * <p>An effect is valid only on the state that its handler saw. Three rules ensure that:
+ *
+ * <ol>
+ *   <li>There is one batch at a time, and it is evaluated after all earlier effects were applied.
+ *   <li>A batch is appended only under the leadership that formed it.
+ *   <li>Its effects are appended in order. If one is no longer allowed, the later ones are discarded with it.
+ * </ol>
+ *
+ * <p>A full log or a leadership transfer only delays the effects, so that their handlers need not run again.
+ */
+final class EvaluationQueue {
+    private static final int MAX_BATCH_COMMANDS = 1024;
+    private static final int MAX_PROPOSAL_BYTES = 512 << 10;
+
+    private final NodeContext node;
+    private final Admission admission;
+    private final EvaluatedMachines machines;
+    private final EffectSource source;
+    private final SessionLines lines;
+
+    /** The log has no effect after this index. */
+    private long lastEffectIndex;
+
+    /** Null between batches. */
+    private @Nullable EvaluationBatch batch;
+
+    /** Whether {@link #batch} has returned from the state machine loop. */
+    private boolean isEvaluated;
+
+    /** The leader's rules for all appends. */
+    interface Admission {
+        /** Returns whether this member is a leader that may append now. Only then are the other methods called. */
+        boolean isAccepting();
+
+        /** Returns the session of an append whose commands may be evaluated and appended; otherwise null. */
+        @Nullable Session sessionToEvaluate(Append append);
+
+        /** Returns whether a state machine's migrations and deadlines may be evaluated and appended. */
+        boolean mayEvaluate(int machine);
+
+        /** Appends, rejects or drops a request that needs no evaluation. */
+        void decide(AppendRequest request);
+
+        /** Returns false if the log accepts no entries at the moment. */
+        boolean append(@Nullable Session session, int machine, List<byte[]> payloads);
+    }
+
+    EvaluationQueue(NodeContext node, Admission admission, EvaluatedMachines machines, EffectSource source) {
+        this.node = node;
+        this.admission = admission;
+        this.machines = machines;
+        this.source = source;
+        this.lines = new SessionLines(node.budgets().backlog());
+    }
+
+    /** Called once the node has applied all entries of earlier leaders. The state machines may still lag. */
+    void open() {
+        lastEffectIndex = node.appliedIndex();
+        advance();
+    }
+
+    /** Drops all requests, which their senders retry with the next leader. */
+    void clear() {
+        if (batch != null) {
+            batch.cancel();
+        }
+        batch = null;
+        lines.clear();
+        machines.makeAllDue();
+        source.leaderChanged();
+    }
+
+    boolean isIdle() {
+        return batch == null && lines.isEmpty();
+    }
+
+    /** Returns the replicated time at which a batch is due without a command, or {@code Long.MAX_VALUE}. */
+    long dueMs() {
+        return admission.isAccepting() ? machines.earliestDueMs(admission::mayEvaluate) : Long.MAX_VALUE;
+    }
+
+    boolean mustHold(Append append) {
+        return machines.contains(append.machine()) || lines.has(append.session());
+    }
+
+    void add(AppendRequest request, Session session) {
+        Append append = request.append();
+        long next = lines.nextSequence(session);
+        if (request.endSequence() <= next) {
+            return; // a retry, whose sender gets the outcomes of the first transmission
+        }
+        if (append.firstSequence() > next) {
+            request.reject().accept(AppendAdmission.outOfSequence(append, next));
+        } else if (!lines.hasCapacityFor(append)) {
+            request.reject().accept(AppendAdmission.rejection(append, AppendAdmission.OVERLOADED, next));
+        } else {
+            lines.add(request);
+            if (batch == null) {
+                startBatch();
+            }
+        }
+    }
+
+    /** Takes the next step, if one is possible. Also called on each tick and after each commit. */
+    void advance() {
+        if (!admission.isAccepting()) {
+            return;
+        }
+        if (batch != null && isEvaluated) {
+            appendResults(batch);
+        }
+        if (batch == null && (!lines.isEmpty() || dueMs() <= node.core().replicatedTimeMs())) {
+            startBatch();
+        }
+    }
+
+    /** The batch is filled later, so that it includes the commands that arrive meanwhile. */
+    private void startBatch() {
+        EvaluationBatch next = new EvaluationBatch(lastEffectIndex);
+        batch = next;
+        isEvaluated = false;
+        if (source.appliedIndex() >= next.afterIndex) {
+            node.executeUnlessStopped(() -> evaluate(next));
+        } else {
+            source.whenApplied(next.afterIndex, () -> evaluate(next));
+        }
+    }
+
+    private void evaluate(EvaluationBatch next) {
+        if (next.isCancelled()) {
+            return;
+        }
+        if (admission.isAccepting()) {
+            fill(next);
+        }
+        if (next.machines.isEmpty()) {
+            batch = null;
+        } else {
+            source.evaluate(next, () -> onEvaluated(next));
+        }
+    }
+
+    private void fill(EvaluationBatch next) {
+        for (int machine : machines.due(admission::mayEvaluate)) {
+            next.machines.put(machine, machines.basisOf(machine));
+        }
+        for (long id : lines.sessions()) {
+            if (next.commands.size() >= MAX_BATCH_COMMANDS) {
+                return;
+            }
+            Session session = moveToCommand(id);
+            if (session != null) {
+                addCommands(session, next);
+            }
+        }
+    }
+
+    /** Passes over appends for other state machines, which enter the log between the effects. */
+    private void addCommands(Session session, EvaluationBatch next) {
+        long sequence = session.lastSequence() + 1;
+        for (AppendRequest request : lines.of(session.id())) {
+            Append append = request.append();
+            if (admission.sessionToEvaluate(append) != null) {
+                next.machines.computeIfAbsent(append.machine(), machines::basisOf);
+                for (; sequence < request.endSequence(); sequence++) {
+                    next.commands.add(new Command(append, sequence));
+                }
+            }
+            sequence = request.endSequence();
+        }
+    }
+
+    /**
+     * Decides the requests at the front of a session's line, until the session's next payload must be evaluated.
+     *
+     * @return the session, or null if its line is now empty
+     */
+    private @Nullable Session moveToCommand(long id) {
+        for (AppendRequest first = lines.first(id); first != null; first = lines.first(id)) {
+            Session session = admission.sessionToEvaluate(first.append());
+            if (session != null && holdsNextPayload(first, session)) {
+                return session;
+            }
+            lines.removeFirst(id);
+            admission.decide(first);
+            first.onAppended().run();
+        }
+        return null;
+    }
+
+    private static boolean holdsNextPayload(AppendRequest request, Session session) {
+        long next = session.lastSequence() + 1;
+        return request.append().firstSequence() <= next && next < request.endSequence();
+    }
+
+    private void onEvaluated(EvaluationBatch evaluated) {
+        if (evaluated.isCancelled()) {
+            return;
+        }
+        if (evaluated.dueMs.isEmpty()) {
+            batch = null; // the next tick tries again, or rejects the commands of a halted state machine
+            return;
+        }
+        evaluated.dueMs.forEach((machine, dueMs) ->
+                machines.evaluated(machine, Objects.requireNonNull(evaluated.machines.get(machine)), dueMs));
+        isEvaluated = true;
+        advance();
+    }
+
+    private void appendResults(EvaluationBatch evaluated) {
+        Queue<Result> results = evaluated.results;
+        while (!results.isEmpty()) {
+            Result first = results.element();
+            Session session = first.command == null ? null : sessionExpecting(first.command);
+            boolean isAllowed = first.command == null ? admission.mayEvaluate(first.machine) : session != null;
+            if (!isAllowed) {
+                machines.makeAllDue(); // the due times, too, followed from the discarded effects
+                break;
+            }
+            List<byte[]> payloads = firstProposal(results);
+            boolean isAppended = admission.append(session, first.machine, payloads);
+            if (!isAppended) {
+                return;
+            }
+            lastEffectIndex = node.core().lastIndex();
+            payloads.forEach(appended -> results.remove());
+            if (session != null) {
+                afterAppend(session.id());
+            }
+        }
+        batch = null;
+    }
+
+    /** Returns a command's session, or null unless the command is still the next one that the session may append. */
+    @SuppressWarnings("ReferenceEquality") // a transmission that was rejected must never enter the log
+    private @Nullable Session sessionExpecting(Command command) {
+        Session session = moveToCommand(command.append().session());
+        if (session == null || session.lastSequence() + 1 != command.sequence()) {
+            return null;
+        }
+        return Objects.requireNonNull(lines.first(session.id())).append() == command.append() ? session : null;
+    }
+
+    private void afterAppend(long session) {
+        Objects.requireNonNull(lines.first(session)).onAppended().run();
+        moveToCommand(session);
+        lines.moveToEnd(session);
+    }
+
+    private static List<byte[]> firstProposal(Queue<Result> results) {
+        Result first = results.element();
+        List<byte[]> payloads = new ArrayList<>();
+        long bytes = 0;
+        for (Result result : results) {
+            bytes += result.payload.length;
+            if (!payloads.isEmpty() && (bytes > MAX_PROPOSAL_BYTES || !mayShareProposal(first, result))) {
+                break;
+            }
+            payloads.add(result.payload);
+        }
+        return payloads;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // comparing the payloads would be slow
+    private static boolean mayShareProposal(Result first, Result later) {
+        return first.command != null
+                && later.command != null
+                && first.command.append() == later.command.append()
+                && first.machine == later.machine;
+    }
+}

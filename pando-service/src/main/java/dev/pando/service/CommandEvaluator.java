@@ -1,0 +1,149 @@
+package dev.pando.service;
+
+import dev.pando.Codec;
+import dev.pando.CommandRejectedException;
+import dev.pando.NotDoneException;
+import dev.pando.internal.service.Evaluator;
+import dev.pando.service.effects.Effect;
+import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.keys.KeyTable;
+import dev.pando.service.keys.RequestKey;
+import dev.pando.service.keys.UsedKey;
+import dev.pando.service.store.EffectStore;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a transactional service's commands into effects, whatever their handlers do. Runs on the state machine thread. */
+final class CommandEvaluator<W> {
+    private static final byte[] NO_CHANGES = {};
+    private static final int MAX_CAUSES = 10;
+
+    private final Handlers<W, ?> handlers;
+    private final Service service;
+    private final EffectStore<W, ?> store;
+    private final KeyTable keys;
+    private final long timeoutNanos;
+
+    private record Request(RequestType type, Command<?> command, @Nullable RequestKey key, int requiredVersion) {}
+
+    CommandEvaluator(Handlers<W, ?> handlers, EffectStore<W, ?> store, KeyTable keys, long timeoutNanos) {
+        this.handlers = handlers;
+        this.service = handlers.service();
+        this.store = store;
+        this.keys = keys;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /** See {@link Evaluator#evaluate}. */
+    Effect evaluate(TransactionBatch batch, byte[] encoded, long session) {
+        HandlerRun run = batch.startRun(timeoutNanos, session);
+        Request request = decode(encoded);
+        if (request.requiredVersion > batch.version) {
+            throw new NotDoneException("The " + request.type + " needs version " + request.requiredVersion + " of "
+                    + service + ", but version " + batch.version + " is active, so it was not run. The status names"
+                    + " any member that is not upgraded, and any migration that has failed.");
+        }
+        return request.key == null ? handle(batch, run, request) : handleOnce(batch, run, request, request.key);
+    }
+
+    private Request decode(byte[] encoded) {
+        try {
+            Command<?> command = service.type().commands().decode(encoded);
+            RequestKey key = null;
+            if (command instanceof CommandCodec.Keyed keyed) {
+                key = keyed.key();
+                command = keyed.command();
+            }
+            RequestType type = service.declarations().request(command.getClass());
+            return new Request(type, command, key, type.requiredVersion(command));
+        } catch (Throwable thrown) {
+            throw new NotDoneException("The leader cannot decode the command for " + service
+                    + ", so it was not run: " + describe(thrown));
+        }
+    }
+
+    private Effect handleOnce(TransactionBatch batch, HandlerRun run, Request request, RequestKey key) {
+        UsedKey used = batch.newKeys.containsKey(key.id()) ? batch.newKeys.get(key.id()) : keys.find(key.id());
+        try {
+            key.check(used, keys.size() + batch.newKeys.size(), service.name());
+        } catch (CommandRejectedException e) {
+            return rejection(run, request, e);
+        }
+        if (used != null) {
+            run.setOutcome(used.outcome);
+            return run.toEffect(request.type.name(), null, NO_CHANGES);
+        }
+        Effect effect = handle(batch, run, request);
+        if (effect.key() != null) {
+            batch.newKeys.put(key.id(), key.usedAt(run.timeMs(), effect.outcome()));
+        }
+        return effect;
+    }
+
+    private Effect handle(TransactionBatch batch, HandlerRun run, Request request) {
+        byte[] changes;
+        try {
+            changes = changesOf(run, request);
+        } catch (Throwable thrown) { // the store has undone the handler, so even an Error fails only this command
+            return failure(batch, run, request, thrown);
+        }
+        return run.toEffect(request.type.name(), request.key, changes);
+    }
+
+    private byte[] changesOf(HandlerRun run, Request request) throws Exception {
+        try {
+            return store.evaluate(run, state -> {
+                Object value = handlers.ofCommand(request.type).handle(state, request.command, run);
+                run.setOutcome(encode(new Outcome.Result(request.type.name(), value, null)));
+            });
+        } catch (RuntimeException e) {
+            ErrorType declared = service.declarations().errorOf(e);
+            if (declared == null) {
+                throw e;
+            }
+            run.undo();
+            run.setOutcome(encode(declared.toOutcome(e)));
+            run.checkLimits(0);
+            return NO_CHANGES;
+        }
+    }
+
+    /** Also decodes the outcome, so that one which no caller could read fails its command before anything changes. */
+    private byte[] encode(Outcome outcome) {
+        Codec<Outcome> codec = service.type().results();
+        byte[] json = codec.encode(outcome);
+        Outcome unused = codec.decode(json);
+        return json;
+    }
+
+    private Effect failure(TransactionBatch batch, HandlerRun run, Request request, Throwable thrown) {
+        Throwable cause = run.causeOf(thrown);
+        if (cause instanceof CommandRejectedException rejected && !run.hasExceededLimit()) {
+            return rejection(run, request, rejected);
+        }
+        String summary = "The " + request.type + " of " + service + " failed, and changed nothing.";
+        String reason = run.hasExceededLimit() ? cause.getMessage() : "Cause: " + describe(cause);
+        batch.leader.logError(summary, cause);
+        return run.toRejection(request.type.name(), Effect.Ending.FAILED, summary + " " + reason);
+    }
+
+    private static Effect rejection(HandlerRun run, Request request, CommandRejectedException rejected) {
+        String message = Objects.requireNonNullElse(rejected.getMessage(), "The command was rejected.");
+        return run.toRejection(request.type.name(), Effect.Ending.REJECTED, message);
+    }
+
+    /** Libraries wrap their errors, so the text includes the root cause. */
+    private static String describe(Throwable thrown) {
+        try {
+            Throwable root = thrown;
+            for (int depth = 0; depth < MAX_CAUSES && root.getCause() != null; depth++) {
+                root = root.getCause();
+            }
+            String text = thrown.toString();
+            String rootText = Objects.requireNonNullElse(root.getMessage(), root.toString());
+            return text.contains(rootText) ? text : text + " (" + root + ")";
+        } catch (Throwable unprintable) { // the application may override getMessage()
+            return thrown.getClass().getName();
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package dev.pando.service;
+
+import dev.pando.internal.service.Evaluation;
+import dev.pando.service.effects.Effect;
+import dev.pando.service.effects.EffectChain;
+import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.keys.UsedKey;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+
+/** What the handlers of one batch share on the leader. Used on the state machine thread. */
+final class TransactionBatch {
+    final Evaluation leader;
+
+    /** The service's version, as the handlers see it. */
+    final int version;
+
+    /** The request keys that this batch has used, which the store does not have yet. */
+    final Map<UUID, UsedKey> newKeys = new HashMap<>();
+
+    private final EffectChain chain;
+
+    TransactionBatch(Evaluation leader, int version, long lastEffectId) {
+        this.leader = leader;
+        this.version = version;
+        this.chain = new EffectChain(lastEffectId);
+    }
+
+    HandlerRun startRun(long timeoutNanos, long session) {
+        return new HandlerRun(leader, timeoutNanos, version, session);
+    }
+
+    /** Encodes the batch's next effect. */
+    byte[] link(Effect effect) {
+        return chain.extend(effect);
+    }
+}

@@ -1,0 +1,223 @@
+package dev.pando.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.CommandRejectedException;
+import dev.pando.ConcurrentQueryable;
+import dev.pando.FileStateMachine;
+import dev.pando.Status.Failure;
+import dev.pando.internal.service.Evaluation;
+import dev.pando.internal.service.Evaluator;
+import dev.pando.service.effects.Effect;
+import dev.pando.service.effects.EffectChain;
+import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.keys.RequestKey;
+import dev.pando.service.store.EffectStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a transactional service. As the leader, it evaluates migrations, deadlines and commands. On every
+ * member it applies their effects, which runs no application code. Runs on the state machine thread.
+ */
+final class TransactionalMachine<W, V> extends QueryableService<V>
+        implements Evaluator<Outcome>,
+                FileStateMachine<Command<?>, Outcome>,
+                ConcurrentQueryable<Query<?>, EncodedOutcome>,
+                AutoCloseable {
+    /** The record that holds {@link EffectChain#lastId}. Its name sorts before those of {@link StoredKeys}' expiries. */
+    private static final String LAST_EFFECT = "effect";
+
+    private final Service service;
+    private final EffectStore<W, V> store;
+    private final int declaredVersion;
+    private final StoredKeys keys;
+    private final EffectChain applied;
+    private final CommandEvaluator<W> commands;
+    private final DeadlineEvaluator<W, V> deadlines;
+
+    private volatile int readyVersion;
+
+    /** Null except during an evaluation. */
+    private @Nullable TransactionBatch batch;
+
+    private boolean isMigrating;
+
+    /** The term of the last batch. */
+    private long term;
+
+    /** A migration may take long to fail, so a leader tries it only once in its term. */
+    private boolean hasMigrationFailed;
+
+    TransactionalMachine(Handlers<W, V> handlers, EffectStore<W, V> store, int declaredVersion, long timeoutNanos) {
+        super(handlers);
+        byte[] lastEffect = store.records().read(LAST_EFFECT);
+        this.service = handlers.service();
+        this.store = store;
+        this.declaredVersion = declaredVersion;
+        this.keys = new StoredKeys(store.records());
+        this.applied = new EffectChain(lastEffect == null ? 0 : Codec.longs().decode(lastEffect));
+        this.commands = new CommandEvaluator<>(handlers, store, keys, timeoutNanos);
+        this.deadlines = new DeadlineEvaluator<>(handlers, store, timeoutNanos);
+        publishReadyVersion();
+    }
+
+    // Evaluating
+
+    @Override
+    public boolean begin(Evaluation leader) {
+        Evaluation.Basis basis = leader.basis();
+        TransactionBatch next = new TransactionBatch(leader, versionAt(basis), applied.lastId());
+        batch = next;
+        if (term != basis.term()) {
+            term = basis.term();
+            hasMigrationFailed = false;
+            deadlines.endBackoff();
+        }
+        isMigrating = readyVersion < basis.agreedVersion() && !hasMigrationFailed;
+        if (isMigrating) {
+            migrate(next);
+            return false;
+        }
+        deadlines.stateChanged();
+        deadlines.handleIfDue(next);
+        return true;
+    }
+
+    /** The catalog activates a version shortly after its migration, but handlers must see both change together. */
+    private int versionAt(Evaluation.Basis basis) {
+        int reached = Math.max(basis.activeVersion(), store.migratedVersion());
+        return Math.max(0, Math.min(reached, Math.min(readyVersion, declaredVersion)));
+    }
+
+    private void migrate(TransactionBatch alone) {
+        int version = store.nextMigration().orElseThrow();
+        HandlerRun run = alone.startRun(Evaluation.NO_TIMEOUT, 0);
+        byte[] changes;
+        try {
+            changes = store.evaluateMigration(run, alone.leader.basis().agreedVersion());
+        } catch (Throwable thrown) {
+            hasMigrationFailed = true;
+            String summary = "Migration " + version + " of " + service + " failed, and changed nothing. The service"
+                    + " continues without it. Deploy a corrected release or the previous one, or correct the data and"
+                    + " restart the leader.";
+            alone.leader.reportFailure(Failure.Kind.MIGRATION, summary, run.causeOf(thrown));
+            return;
+        }
+        alone.leader.addEffect(alone.link(run.toEffect(Effect.MIGRATION, null, changes)));
+        alone.leader.clearFailure(Failure.Kind.MIGRATION);
+        deadlines.endBackoff();
+    }
+
+    @Override
+    public byte[] evaluate(byte[] command, long session) {
+        TransactionBatch current = Objects.requireNonNull(batch);
+        deadlines.handleIfDue(current);
+        Effect effect = commands.evaluate(current, command, session);
+        if (!effect.changesNothing()) {
+            deadlines.stateChanged();
+        }
+        return current.link(effect);
+    }
+
+    @Override
+    public long end() {
+        TransactionBatch ended = Objects.requireNonNull(batch);
+        batch = null;
+        long dueMs = isMigrating ? 0 : deadlines.nextBatchMs(ended);
+        store.rollBack();
+        return dueMs;
+    }
+
+    @Override
+    public int readyVersion() {
+        return readyVersion;
+    }
+
+    private void publishReadyVersion() {
+        OptionalInt next = store.nextMigration();
+        readyVersion = next.isPresent() ? next.getAsInt() - 1 : Integer.MAX_VALUE;
+    }
+
+    // Applying
+
+    @Override
+    public Outcome applyEffect(CommandContext context, ByteBuffer encoded) {
+        Effect effect = applied.follow(encoded);
+        String outcome = new String(effect.outcome(), UTF_8);
+        if (effect.ending() != Effect.Ending.RETURNED) {
+            throw new CommandRejectedException(outcome);
+        }
+        if (effect.changes().length > 0) {
+            applyChanges(effect);
+        }
+        RequestKey key = effect.key();
+        if (key != null) {
+            keys.add(key.usedAt(context.timeMs(), effect.outcome()));
+        }
+        effect.wakes().forEach(wake -> wake.repeatOn(context));
+        return new Outcome.Stored(outcome);
+    }
+
+    private void applyChanges(Effect effect) {
+        try {
+            store.apply(effect.changes(), effect.dateMs());
+        } catch (CommandRejectedException e) { // other members have the changes, so this one must not continue
+            throw new IllegalStateException("The store has rejected committed changes.", e);
+        }
+    }
+
+    @Override
+    public Outcome apply(CommandContext context, Command<?> command) {
+        throw new UnsupportedOperationException("The commands of transactional " + service + " need a leader that"
+                + " evaluates them. Run the service on a member, such as one of a TestCluster.");
+    }
+
+    /** Request keys expire without application code, so every member removes them by itself. */
+    @Override
+    public long nextDeadlineMs() {
+        return keys.earliestExpiryMs();
+    }
+
+    @Override
+    public void onDeadline(CommandContext context) {
+        keys.expire(context.timeMs());
+    }
+
+    @Override
+    public void endBatch() {
+        store.records().write(Map.of(LAST_EFFECT, Codec.longs().encode(applied.lastId())), List.of());
+        store.endBatch();
+        publishReadyVersion();
+    }
+
+    @Override
+    public ConcurrentQueryable.Read<EncodedOutcome> beginRead(Query<?> query) {
+        return store.beginRead(state -> run(query, state));
+    }
+
+    @Override
+    EncodedOutcome readNow(Query<?> query) {
+        return Objects.requireNonNull(ConcurrentQueryable.super.read(query));
+    }
+
+    @Override
+    public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+        return store.checkpoint(empty);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}
