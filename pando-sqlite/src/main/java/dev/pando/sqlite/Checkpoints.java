@@ -20,9 +20,10 @@ final class Checkpoints {
     static final int BATCHES_PER_LOG_CHECK = 16;
 
     /** How long commands wait for the running queries. It is below the time after which a state machine is stuck. */
-    private static final int READER_WAIT_MS = 2_000;
+    static final int READER_WAIT_MS = 2_000;
 
     private static final int PAGES_PER_SYNC = 1_024;
+    private static final int PAGES_WORTH_SHRINKING = 64;
 
     private final Links links;
     private final Path file;
@@ -38,11 +39,15 @@ final class Checkpoints {
     /** The size of the log at which commands next wait for the running queries. */
     private long waitAtBytes = LOG_LIMIT_BYTES;
 
+    /** The largest size of the database since its file was last shrunk. */
+    private long peakPages;
+
     Checkpoints(Links links, Path file, Link writer) {
         this.links = links;
         this.file = file;
         this.writer = writer;
         writer.set("busy_timeout = " + READER_WAIT_MS);
+        peakPages = writer.count("PRAGMA page_count");
     }
 
     /** Pins the state, and returns the task that copies it. */
@@ -130,6 +135,24 @@ final class Checkpoints {
         } else if (bytes >= waitAtBytes) {
             writer.set("main.wal_checkpoint(TRUNCATE)");
             waitAtBytes = Math.max(LOG_LIMIT_BYTES, 2 * logBytes());
+        }
+    }
+
+    /**
+     * Returns the pages that {@code auto_vacuum} has freed to the file system, which SQLite does only when it moves its
+     * log. If a query is in the way, the next call tries again.
+     */
+    void shrinkFile() {
+        long pages = writer.count("PRAGMA page_count");
+        peakPages = Math.max(peakPages, pages);
+        if (isCopying || peakPages - pages < PAGES_WORTH_SHRINKING) {
+            return;
+        }
+        writer.set("busy_timeout = 0");
+        boolean isBlocked = writer.count("PRAGMA main.wal_checkpoint(TRUNCATE)") != 0;
+        writer.set("busy_timeout = " + READER_WAIT_MS);
+        if (!isBlocked) {
+            peakPages = pages;
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 final class Database implements AutoCloseable {
     final Writer writer;
     final Readers readers;
+    final RecordTable records;
     final Migrations migrations;
     final Checkpoints checkpoints;
 
@@ -19,7 +20,7 @@ final class Database implements AutoCloseable {
         context.closeIfFactoryFails(links);
         writer = new Writer(links, file);
         migrations = new Migrations(writer, steps);
-        writer.link.run("CREATE TABLE IF NOT EXISTS pando_records (name TEXT PRIMARY KEY, value BLOB) WITHOUT ROWID");
+        records = new RecordTable(writer.link, () -> writer.link.run("BEGIN"));
         readers = new Readers(links, file);
         checkpoints = new Checkpoints(links, file, writer.link);
     }

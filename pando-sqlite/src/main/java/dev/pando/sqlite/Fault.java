@@ -22,6 +22,14 @@ enum Fault {
         return this == CORRUPTION || this == LOCAL;
     }
 
+    /** Returns whether the disk has failed. Two of SQLite's I/O errors only mean a lack of memory or disk space. */
+    static boolean isIoError(SQLException error) {
+        return error instanceof SQLiteException sqlite
+                && sqlite.getErrorCode() == SQLiteErrorCode.SQLITE_IOERR.code
+                && sqlite.getResultCode() != SQLiteErrorCode.SQLITE_IOERR_NOMEM
+                && sqlite.getResultCode() != SQLiteErrorCode.SQLITE_IOERR_SHMSIZE;
+    }
+
     static Fault of(SQLException error) {
         if (!(error instanceof SQLiteException sqlite)) {
             // The driver's native code reports a failed allocation without a code.

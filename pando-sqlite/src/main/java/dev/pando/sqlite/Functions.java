@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
-import org.sqlite.core.Codes;
 
 /**
  * Replaces the SQL functions whose results would differ between members, on the connection that writes. SQLite also
@@ -20,21 +19,21 @@ import org.sqlite.core.Codes;
  */
 final class Functions {
     /** The functions that read the clock if a time value is missing or names the present. */
-    private static final List<String> OF_TIME =
+    static final List<String> OF_TIME =
             List.of("date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff");
 
     private static final List<String> OF_CLOCK = List.of("current_date", "current_time", "current_timestamp");
-    private static final List<String> OF_PROCESS = List.of(
+    static final List<String> OF_PROCESS = List.of(
             "total_changes",
             "sqlite_version",
             "sqlite_source_id",
             "sqlite_compileoption_get",
             "sqlite_compileoption_used");
 
-    private static final Set<String> PRESENT = Set.of("now", "subsec", "subsecond");
-    private static final Set<String> ZONE_MODIFIERS = Set.of("localtime", "utc");
-    private static final int ANY_ARGUMENTS = -1;
-    private static final int MAX_RANDOM_BYTES = 1 << 24;
+    static final Set<String> PRESENT = Set.of("now", "subsec", "subsecond");
+    static final Set<String> ZONE_MODIFIERS = Set.of("localtime", "utc");
+    static final int ANY_ARGUMENTS = -1;
+    static final int MAX_RANDOM_BYTES = 1 << 24;
 
     /** Another connection, which still has SQLite's own functions. */
     private final Link original;
@@ -76,6 +75,18 @@ final class Functions {
         random = source;
     }
 
+    /** Returns an argument as a time function compares it: as a C string, ignoring case. */
+    static String wordOf(@Nullable Object argument) {
+        return String.valueOf(argument).split("\0", 2)[0].toLowerCase(Locale.ROOT);
+    }
+
+    static @Nullable Object call(Link link, String name, @Nullable Object[] arguments) {
+        String sql = "SELECT " + name + "(" + String.join(",", Collections.nCopies(arguments.length, "?")) + ")";
+        return link.query(sql, row -> Optional.ofNullable(row.getObject(1)), arguments)
+                .get(0)
+                .orElse(null);
+    }
+
     private static String readsClock(String what) {
         return what + " reads the host's clock, which differs between members. Put the time in the command, and pass it"
                 + " as a parameter. That also holds for a column's default and for a trigger.";
@@ -102,7 +113,7 @@ final class Functions {
     }
 
     /** One replaced function. The driver lets only a subclass read the arguments and set the result. */
-    private final class Call extends Function {
+    private final class Call extends SqlFunction {
         private final Body body;
 
         Call(Body body) {
@@ -146,39 +157,14 @@ final class Functions {
             List<String> words = new ArrayList<>();
             for (int i = 0; i < arguments.length; i++) {
                 arguments[i] = argument(i);
-                words.add(String.valueOf(arguments[i]).split("\0", 2)[0].toLowerCase(Locale.ROOT)); // as a C string
+                words.add(wordOf(arguments[i]));
             }
             String objection = objectionTo(name, words);
             if (objection != null) {
                 fail(objection);
                 return;
             }
-            String sql = "SELECT " + name + "(" + String.join(",", Collections.nCopies(arguments.length, "?")) + ")";
-            returnValue(original.query(sql, row -> Optional.ofNullable(row.getObject(1)), arguments)
-                    .get(0)
-                    .orElse(null));
-        }
-
-        /** The time functions read a blob as text. */
-        private @Nullable Object argument(int position) throws SQLException {
-            return switch (value_type(position)) {
-                case Codes.SQLITE_NULL -> null;
-                case Codes.SQLITE_INTEGER -> Long.valueOf(value_long(position));
-                case Codes.SQLITE_FLOAT -> Double.valueOf(value_double(position));
-                default -> value_text(position);
-            };
-        }
-
-        private void returnValue(@Nullable Object value) throws SQLException {
-            if (value == null) {
-                result();
-            } else if (value instanceof Double real) {
-                result(real.doubleValue());
-            } else if (value instanceof Number integer) {
-                result(integer.longValue());
-            } else {
-                result(value.toString());
-            }
+            returnValue(call(original, name, arguments));
         }
     }
 }

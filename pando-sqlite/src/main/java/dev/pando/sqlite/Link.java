@@ -1,5 +1,6 @@
 package dev.pando.sqlite;
 
+import dev.pando.sqlite.internal.jdbc.TrackingConnection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -9,11 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteConnection;
 
 /** A connection with the prepared statements of the store's own SQL. One thread uses it at a time. */
 final class Link implements AutoCloseable {
-    final SQLiteConnection connection;
+    final TrackingConnection connection;
     final Links links;
 
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
@@ -22,7 +22,7 @@ final class Link implements AutoCloseable {
         T read(ResultSet row) throws SQLException;
     }
 
-    Link(SQLiteConnection connection, Links links) {
+    Link(TrackingConnection connection, Links links) {
         this.connection = connection;
         this.links = links;
     }

@@ -2,20 +2,25 @@ package dev.pando.sqlite;
 
 import dev.pando.CorruptStoreException;
 import dev.pando.MachineContext;
+import dev.pando.sqlite.internal.jdbc.TrackingConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
-import org.sqlite.SQLiteConnection;
 
 /** Opens the connections of one database, closes those that remain, and reports their failures. Thread-safe. */
 final class Links implements AutoCloseable {
     private final MachineContext context;
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
+
+    /** The latest corruption or I/O error; null if there was none. */
+    private volatile @Nullable UncheckedIOException breakdown;
 
     Links(MachineContext context) {
         this.context = context;
@@ -23,6 +28,13 @@ final class Links implements AutoCloseable {
 
     Link openForWriting(Path file) {
         return open(file.toUri().toASCIIString(), /* isReadOnly= */ false);
+    }
+
+    /** Like {@link #openForWriting}, but the driver runs no extra query after each insert. */
+    Link openWithoutGeneratedKeys(Path file) {
+        Properties properties = new Properties();
+        properties.setProperty("jdbc.get_generated_keys", "false"); // older drivers have no setter
+        return open(file.toUri().toASCIIString(), new SQLiteConfig(properties));
     }
 
     Link openForReading(Path file) {
@@ -38,12 +50,16 @@ final class Links implements AutoCloseable {
         return open(":memory:", /* isReadOnly= */ false);
     }
 
-    private Link open(String location, boolean isReadOnly) {
+    Link open(String location, boolean isReadOnly) {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(isReadOnly);
+        return open(location, config);
+    }
+
+    private Link open(String location, SQLiteConfig config) {
         config.enforceForeignKeys(true);
         try {
-            SQLiteConnection connection = (SQLiteConnection) config.createConnection("jdbc:sqlite:" + location);
+            TrackingConnection connection = new TrackingConnection(location, config.toProperties());
             connection.getConnectionConfig().setAutoCommit(false); // unlike JDBC's method, this begins no transaction
             Link link = new Link(connection, this);
             open.add(link);
@@ -62,13 +78,26 @@ final class Links implements AutoCloseable {
         if (Fault.of(cause) == Fault.CORRUPTION) {
             return corruption(cause);
         }
-        return new UncheckedIOException(
+        UncheckedIOException failure = new UncheckedIOException(
                 "SQLite failed in " + context.directory() + ": " + cause.getMessage(), new IOException(cause));
+        if (Fault.isIoError(cause)) {
+            breakdown = failure;
+        }
+        return failure;
+    }
+
+    /** Throws if a connection has had corruption or an I/O error. */
+    void requireIntact() {
+        UncheckedIOException failure = breakdown;
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     CorruptStoreException corruption(SQLException cause) {
         CorruptStoreException corruption = new CorruptStoreException(
                 "The SQLite database in " + context.directory() + " is corrupt: " + cause.getMessage(), cause);
+        breakdown = corruption;
         context.reportCorruption(corruption);
         return corruption;
     }

@@ -23,6 +23,11 @@ final class Readers {
     }
 
     <T> ConcurrentQueryable.Read<T> begin(Store.Work<Connection, T> work) {
+        return beginOnLink(
+                link -> new Session(link, SqlRules.QUERY, Edition.CURRENT, /* restart= */ () -> {}).run(work));
+    }
+
+    <T> ConcurrentQueryable.Read<T> beginOnLink(Store.Work<Link, T> work) {
         Link pooled = idle.pollFirst();
         Link link = pooled == null ? links.openForReading(file) : pooled;
         try {
@@ -35,7 +40,7 @@ final class Readers {
             @Override
             public T run() throws Exception {
                 Cancellation.current().onCancel(link.connection.getDatabase()::interrupt);
-                return new Session(link, SqlRules.QUERY, Edition.CURRENT, /* restart= */ () -> {}).run(work);
+                return work.run(link);
             }
 
             @Override

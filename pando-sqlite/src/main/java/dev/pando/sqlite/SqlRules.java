@@ -51,7 +51,7 @@ enum SqlRules {
     private static final Set<String> ROW_VERBS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE");
 
     /** The tables whose rows differ between members, and those of the store itself. */
-    private static final Set<String> LOCAL_TABLES = Set.of(
+    static final Set<String> LOCAL_TABLES = Set.of(
             "DBSTAT",
             "FTS5_SOURCE_ID", // a function that the driver cannot replace
             "PRAGMA_COMPILE_OPTIONS",

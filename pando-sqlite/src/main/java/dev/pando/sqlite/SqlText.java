@@ -1,8 +1,12 @@
 package dev.pando.sqlite;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -14,10 +18,44 @@ final class SqlText {
 
     private SqlText() {}
 
-    /** A statement's tokens without the final semicolon, and the offset in the SQL after that semicolon. */
-    private record Statement(List<String> tokens, int end) {}
+    /** A statement's tokens without the final semicolon, and its offsets in the SQL with that semicolon. */
+    private record Statement(List<String> tokens, int start, int end) {}
 
-    private record Token(String text, int end) {}
+    private record Token(String text, int start, int end) {}
+
+    /** A statement's text from its first token to any final semicolon, and its tokens without that semicolon. */
+    record Part(String text, List<String> tokens) {}
+
+    /** A token with the parentheses that follow it, such as the call of a function. */
+    record Group(String name, String text) {}
+
+    /** Returns the statements that are not empty. */
+    static List<Part> parts(String sql) {
+        return split(sql).stream()
+                .map(statement -> new Part(sql.substring(statement.start, statement.end), statement.tokens))
+                .toList();
+    }
+
+    /** Returns the groups of valid SQL at all depths, in the order in which they begin. */
+    static List<Group> groups(String sql) {
+        List<Token> tokens = tokens(sql);
+        Map<Integer, Group> byStart = new TreeMap<>();
+        Deque<Token> open = new ArrayDeque<>();
+        for (int i = 1; i < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            if (token.text.equals("(")) {
+                open.push(tokens.get(i - 1));
+            } else if (token.text.equals(")")) {
+                Token name = open.pop();
+                byStart.put(name.start, new Group(nameOf(name.text), sql.substring(name.start, token.end)));
+            }
+        }
+        return List.copyOf(byStart.values());
+    }
+
+    static String quote(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
 
     /** Returns the statements that are not empty, without their final semicolons. */
     static List<List<String>> statements(String sql) {
@@ -40,16 +78,20 @@ final class SqlText {
     private static List<Statement> split(String sql) {
         List<Statement> statements = new ArrayList<>();
         List<String> current = new ArrayList<>();
+        int start = 0;
         for (Token token : tokens(sql)) {
+            if (current.isEmpty()) {
+                start = token.start;
+            }
             if (!token.text.equals(";") || isInTriggerBody(current)) {
                 current.add(token.text);
             } else if (!current.isEmpty()) {
-                statements.add(new Statement(current, token.end));
+                statements.add(new Statement(current, start, token.end));
                 current = new ArrayList<>();
             }
         }
         if (!current.isEmpty()) {
-            statements.add(new Statement(current, sql.length()));
+            statements.add(new Statement(current, start, sql.length()));
         }
         return statements;
     }
@@ -76,10 +118,10 @@ final class SqlText {
                 end = after(sql, "*/", start + 2);
             } else if ("'\"`[".indexOf(first) >= 0) { // a doubled quote becomes two tokens, which changes nothing
                 end = after(sql, first == '[' ? "]" : String.valueOf(first), start + 1);
-                tokens.add(new Token(sql.substring(start, end), end));
+                tokens.add(new Token(sql.substring(start, end), start, end));
             } else if (first > ' ' && first != BYTE_ORDER_MARK) {
                 end = isInWord(first) ? endOfWord(sql, start) : end;
-                tokens.add(new Token(sql.substring(start, end).toUpperCase(Locale.ROOT), end));
+                tokens.add(new Token(sql.substring(start, end).toUpperCase(Locale.ROOT), start, end));
             }
             start = end;
         }

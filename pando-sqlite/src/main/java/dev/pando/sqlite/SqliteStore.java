@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -132,25 +131,18 @@ final class SqliteStore implements Store<Connection, Connection> {
 
     @Override
     public byte @Nullable [] readRecord(String name) {
-        List<byte[]> values = database.writer.link.query(
-                "SELECT value FROM pando_records WHERE name = ?", row -> row.getBytes(1), name);
-        return values.isEmpty() ? null : values.get(0);
+        return database.records.read(name);
     }
 
     @Override
     public List<String> listRecords(String from, int limit) {
-        String sql = "SELECT name FROM pando_records WHERE name >= ? ORDER BY name LIMIT ?";
-        return database.writer.link.query(sql, row -> row.getString(1), from, limit);
+        return database.records.list(from, limit);
     }
 
     @Override
     public void writeRecords(Map<String, byte[]> written, List<String> deleted) {
-        Link link = database.writer.link;
-        link.run("BEGIN");
-        new TreeMap<>(written)
-                .forEach((name, value) -> link.run("REPLACE INTO pando_records VALUES (?, ?)", name, value));
-        deleted.forEach(name -> link.run("DELETE FROM pando_records WHERE name = ?", name));
-        link.run("COMMIT");
+        database.records.write(written, deleted);
+        database.writer.link.run("COMMIT");
     }
 
     @Override

@@ -21,6 +21,9 @@ final class Writer {
     private static final String RESET_COUNTERS =
             "WITH zero AS (SELECT 0) REPLACE INTO pando_local.pando_reset SELECT * FROM zero";
 
+    static final String TEMPORARY_OBJECT = "A temporary table, view or trigger would not survive a restart. Drop it"
+            + " before the handler returns, or create an ordinary one.";
+
     final Link link;
 
     private final Functions functions;
@@ -32,11 +35,7 @@ final class Writer {
 
     Writer(Links links, Path file) {
         link = links.openForWriting(file);
-        link.set("synchronous = OFF");
-        link.set("journal_mode = WAL");
-        link.set("journal_size_limit = " + Checkpoints.LOG_LIMIT_BYTES / 2);
-        link.set("cache_size = -16384");
-        link.set("cell_size_check = ON");
+        configure(link);
         link.run("ATTACH ':memory:' AS pando_local");
         link.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY)");
         session = newSession(SqlRules.COMMAND, Edition.ORIGINAL);
@@ -54,14 +53,21 @@ final class Writer {
         });
     }
 
+    static void configure(Link link) {
+        link.set("synchronous = OFF");
+        link.set("journal_mode = WAL");
+        link.set("journal_size_limit = " + Checkpoints.LOG_LIMIT_BYTES / 2);
+        link.set("cache_size = -16384");
+        link.set("cell_size_check = ON");
+    }
+
     private Session session() {
         return session;
     }
 
     private void checkRowId(SQLiteUpdateListener.Type change, String table, long rowId) {
         if (rowId == Long.MAX_VALUE && change != SQLiteUpdateListener.Type.DELETE) {
-            session.reject("Table " + table + " cannot have the row id " + rowId + ", because SQLite would then choose"
-                    + " row ids at random. Use a lower id, or a table WITHOUT ROWID.");
+            session.reject(RowChecks.highestRowId(table));
         }
     }
 
@@ -118,8 +124,7 @@ final class Writer {
 
     private void commit() {
         if (session.mayHaveChangedSchema() && link.count("SELECT count(*) FROM sqlite_temp_schema") > 0) {
-            throw new CommandRejectedException("A temporary table, view or trigger would not survive a restart. Drop it"
-                    + " before the handler returns, or create an ordinary one.");
+            throw new CommandRejectedException(TEMPORARY_OBJECT);
         }
         try {
             link.execute("COMMIT");

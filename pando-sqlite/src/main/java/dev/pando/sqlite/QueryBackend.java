@@ -1,0 +1,54 @@
+package dev.pando.sqlite;
+
+import dev.pando.service.store.EffectStore;
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Connections;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.sqlite.core.Codes;
+
+/** The database of a transactional handler that only reads. Runs on the handler's thread. */
+class QueryBackend implements Backend {
+    private final Link link;
+
+    QueryBackend(Link link) {
+        this.link = link;
+    }
+
+    /** Runs a query on a read-only connection. */
+    static <T> T run(Link link, EffectStore.Lookup<Connection, T> query) throws Exception {
+        StatementPool pool = new StatementPool(link.connection, SqlClassifier::classify);
+        try {
+            return HandlerScope.run(new Connections(new QueryBackend(link), pool), query);
+        } finally {
+            pool.clear();
+        }
+    }
+
+    @Override
+    public final List<String> split(String script) {
+        return SqlClassifier.split(script);
+    }
+
+    @Override
+    public <T> T read(Backend.Call<T> call) throws SQLException {
+        try {
+            return call.run();
+        } catch (SQLException e) {
+            requireCatchable(e);
+            throw e;
+        }
+    }
+
+    /** Fails the handler if an error comes from a limit or from this member, and not from the SQL or the data. */
+    final void requireCatchable(SQLException error) {
+        if (error.getErrorCode() == Codes.SQLITE_INTERRUPT) {
+            checkLimits();
+        }
+        if (Fault.of(error).isOfMember()) {
+            throw link.links.failure(error);
+        }
+    }
+}

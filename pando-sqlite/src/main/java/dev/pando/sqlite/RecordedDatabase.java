@@ -1,0 +1,143 @@
+package dev.pando.sqlite;
+
+import dev.pando.ConcurrentQueryable;
+import dev.pando.MachineContext;
+import dev.pando.service.store.Attempt;
+import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.Records;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/**
+ * One database file of a transactional service, with the operations of an {@link EffectStore} apart from migrations.
+ * Runs on the state machine thread.
+ *
+ * <p>The driver exposes neither change sets nor pages, so the changes are statements. On the leader, an {@link
+ * EvaluationBatch} gives each handler a {@link Recorder}. On every member, the {@link WriteEngine} repeats what was
+ * recorded.
+ */
+final class RecordedDatabase implements AutoCloseable {
+    /** The writing connection. What runs directly on it is neither checked nor recorded. */
+    final Link link;
+
+    /** Separate from the writer's, so that an I/O error in a query or a checkpoint fails only that. */
+    private final Links readerLinks;
+
+    private final WriteEngine engine;
+    private final EvaluationBatch batch;
+    private final Records records;
+    private final Readers readers;
+    private final Checkpoints checkpoints;
+
+    RecordedDatabase(MachineContext context, String fileName) {
+        Path file = context.directory().resolve(fileName);
+        Links writerLinks = new Links(context);
+        context.closeIfFactoryFails(writerLinks);
+        ImportedFile.prepare(writerLinks, file);
+        engine = new WriteEngine(writerLinks, file);
+        link = engine.link;
+        batch = new EvaluationBatch(engine);
+        readerLinks = new Links(context);
+        readers = new Readers(readerLinks, file);
+        checkpoints = new Checkpoints(readerLinks, file, link);
+        records = new RecordTable(link, this::beginApplying);
+    }
+
+    byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
+        commitApplied();
+        return batch.evaluate(attempt, handler);
+    }
+
+    <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
+        commitApplied();
+        boolean isAlone = !batch.isOpen();
+        try {
+            return batch.inspect(attempt, lookup);
+        } finally {
+            if (isAlone) {
+                batch.rollBack();
+            }
+        }
+    }
+
+    /** Evaluates work with foreign keys off, and rolls it back. SQLite ignores that setting inside a transaction. */
+    byte[] evaluateAlone(Attempt attempt, EffectStore.Update<Connection> work) throws Exception {
+        requireNoEvaluation();
+        commitApplied();
+        link.set("foreign_keys = OFF");
+        try {
+            return batch.evaluate(attempt, work);
+        } finally {
+            batch.rollBack();
+            link.set("foreign_keys = ON");
+        }
+    }
+
+    void rollBack() {
+        link.links.requireIntact();
+        batch.rollBack();
+    }
+
+    void apply(byte[] changes, long dateMs) {
+        beginApplying();
+        engine.replay(changes, dateMs);
+    }
+
+    /** Applies and commits the result of {@link #evaluateAlone}. */
+    void applyAlone(byte[] changes, long dateMs) {
+        commitApplied();
+        link.set("foreign_keys = OFF");
+        apply(changes, dateMs);
+        commitApplied();
+        link.set("foreign_keys = ON");
+    }
+
+    Records records() {
+        return records;
+    }
+
+    void endBatch() {
+        requireNoEvaluation();
+        commitApplied();
+        checkpoints.limitWriteAheadLog();
+        checkpoints.shrinkFile();
+    }
+
+    private void beginApplying() {
+        requireNoEvaluation();
+        if (!engine.isInTransaction()) {
+            engine.begin();
+        }
+    }
+
+    private void commitApplied() {
+        if (!batch.isOpen() && engine.isInTransaction()) {
+            engine.commit();
+        }
+    }
+
+    private void requireNoEvaluation() {
+        if (batch.isOpen()) {
+            throw new IllegalStateException("The evaluated changes were not rolled back.");
+        }
+    }
+
+    <T> ConcurrentQueryable.Read<T> beginRead(EffectStore.Lookup<Connection, T> query) {
+        return readers.beginOnLink(reader -> QueryBackend.run(reader, query));
+    }
+
+    Callable<Set<Path>> checkpoint(Path empty) {
+        return checkpoints.begin(empty.resolve(SqliteStore.FILE));
+    }
+
+    @Override
+    public void close() {
+        try {
+            readerLinks.close();
+        } finally {
+            link.links.close();
+        }
+    }
+}

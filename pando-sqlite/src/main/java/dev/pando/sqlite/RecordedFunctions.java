@@ -1,0 +1,162 @@
+package dev.pando.sqlite;
+
+import dev.pando.sqlite.internal.changes.Inputs;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the SQL functions that read the clock, the host or the connection, so that a write gives the same rows on
+ * every member. SQLite also calls the replacements in defaults, triggers and views. Runs on the state machine thread.
+ */
+final class RecordedFunctions {
+    private static final Map<String, String> CLOCK_KEYWORDS =
+            Map.of("current_date", "date", "current_time", "time", "current_timestamp", "datetime");
+
+    /** The time functions that have read the clock or the time zone since {@link #use}. */
+    final Set<String> unstableCalls = new HashSet<>();
+
+    /** Another connection, which still has SQLite's own functions. */
+    private final Link original;
+
+    private long dateMs;
+
+    /** Null unless a write is running. */
+    private @Nullable Inputs inputs;
+
+    private Inputs unrecorded = Inputs.forReplay();
+
+    private interface Body {
+        @Nullable Object apply(List<@Nullable Object> arguments) throws SQLException;
+    }
+
+    RecordedFunctions(Link link, Link original, ChangeCounters counters) {
+        this.original = original;
+        define(link, "random", 0, 0, arguments -> random());
+        define(link, "randomblob", 1, 0, arguments -> randomBlob(arguments.get(0)));
+        define(link, "changes", 0, 0, arguments -> recordNext(counters.visibleChanges()));
+        for (String name : Functions.OF_PROCESS) {
+            Body body = name.equals("total_changes")
+                    ? arguments -> recordNext(counters.total())
+                    : arguments -> record(name, arguments);
+            define(link, name, name.startsWith("sqlite_compileoption") ? 1 : 0, 0, body);
+        }
+        for (String name : Functions.OF_TIME) {
+            int arity = name.equals("timediff") ? 2 : Functions.ANY_ARGUMENTS;
+            define(link, name, arity, SqlFunction.FLAG_DETERMINISTIC, arguments -> time(name, arguments));
+        }
+        CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, 0, arguments -> callOriginal(name, now())));
+    }
+
+    private static void define(Link link, String name, int arity, int flags, Body body) {
+        SqlFunction function = new SqlFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                List<@Nullable Object> arguments = new ArrayList<>();
+                for (int i = 0; i < args(); i++) {
+                    arguments.add(argument(i));
+                }
+                returnValue(body.apply(arguments));
+            }
+        };
+        try {
+            SqlFunction.create(link.connection, name, function, arity, flags);
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+    }
+
+    /** Prepares for a write. */
+    void use(long date, Inputs ofWrite) {
+        dateMs = date;
+        inputs = ofWrite;
+        unstableCalls.clear();
+    }
+
+    /** Prepares for a read, which records nothing, and takes no random bytes from any write. */
+    void useForRead(long date, Inputs ofReads) {
+        dateMs = date;
+        inputs = null;
+        unrecorded = ofReads;
+    }
+
+    private byte[] randomBytes(int length) {
+        return Objects.requireNonNullElse(inputs, unrecorded).randomBytes(length);
+    }
+
+    /** Like SQLite, never returns the one value for which {@code abs} fails. */
+    private long random() {
+        return Math.max(
+                -Long.MAX_VALUE, ByteBuffer.wrap(randomBytes(Long.BYTES)).getLong());
+    }
+
+    private byte[] randomBlob(@Nullable Object argument) throws SQLException {
+        long length = argument instanceof Long integer
+                ? integer
+                : original.query("SELECT ?", row -> row.getLong(1), argument).get(0);
+        if (length > Functions.MAX_RANDOM_BYTES) {
+            throw new SQLException("randomblob() returns at most " + Functions.MAX_RANDOM_BYTES
+                    + " bytes, but was asked for " + length + ".");
+        }
+        return randomBytes((int) Math.max(1, length));
+    }
+
+    private String now() {
+        return Instant.ofEpochMilli(dateMs).toString();
+    }
+
+    private @Nullable Object time(String name, List<@Nullable Object> arguments) {
+        boolean isDifference = name.equals("timediff");
+        int firstTime = name.equals("strftime") ? 1 : 0;
+        int firstModifier = isDifference ? 2 : firstTime + 1;
+        if (arguments.size() == firstTime) {
+            arguments.add("now");
+        }
+        boolean readsZone = false;
+        for (int i = firstTime; i < arguments.size(); i++) {
+            String word = Functions.wordOf(arguments.get(i));
+            if (i >= firstModifier) {
+                readsZone |= Functions.ZONE_MODIFIERS.contains(word);
+            } else if (Functions.PRESENT.contains(word)) {
+                unstableCalls.add(name);
+                arguments.set(i, now());
+                if (!word.equals("now") && !isDifference) {
+                    arguments.add("subsec");
+                }
+            }
+        }
+        if (readsZone) {
+            unstableCalls.add(name);
+            return record(name, arguments);
+        }
+        return callOriginal(name, arguments.toArray());
+    }
+
+    private @Nullable Object record(String name, List<@Nullable Object> arguments) {
+        if (inputs == null) {
+            return callOriginal(name, arguments.toArray());
+        }
+        StringBuilder call = new StringBuilder(name);
+        for (Object argument : arguments) {
+            // The decimal form of a double depends on the JDK.
+            String text = argument instanceof Double real ? Double.toHexString(real) : String.valueOf(argument);
+            call.append(',').append(argument instanceof String ? "'" + text.replace("'", "''") + "'" : text);
+        }
+        return inputs.resultOf(call.toString(), () -> callOriginal(name, arguments.toArray()));
+    }
+
+    private @Nullable Object recordNext(long local) {
+        return inputs == null ? Long.valueOf(local) : inputs.nextResult(local);
+    }
+
+    private @Nullable Object callOriginal(String name, @Nullable Object... arguments) {
+        return Functions.call(original, name, arguments);
+    }
+}

@@ -1,0 +1,200 @@
+package dev.pando.sqlite;
+
+import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.changes.Write;
+import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
+import dev.pando.sqlite.internal.jdbc.Rows;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteCommitListener;
+import org.sqlite.core.Codes;
+
+/**
+ * The writing connection of a transactional store. The leader's evaluation and every member's replay run a write
+ * through the same steps here. Nothing is synced, because the Raft log holds the changes. Runs on the state machine
+ * thread.
+ */
+final class WriteEngine {
+    final Link link;
+    final StatementPool pool;
+    final SchemaCache schema;
+    final ChangeCounters counters;
+    final RecordedFunctions functions;
+    final Scratch scratch;
+
+    /** The bits of each {@link Setting} that is on. */
+    private int settings;
+
+    private boolean isInTransaction;
+
+    /** @param changedRows see {@link Write#changedRows} */
+    record Outcome(@Nullable Rows rows, long changedRows) {}
+
+    WriteEngine(Links links, Path file) {
+        link = links.openWithoutGeneratedKeys(file);
+        link.set("synchronous = OFF");
+        link.set("auto_vacuum = FULL");
+        Writer.configure(link);
+
+        pool = new StatementPool(link.connection, SqlClassifier::classify);
+        schema = new SchemaCache(link, pool);
+        counters = new ChangeCounters(link);
+        functions = new RecordedFunctions(link, links.openInMemory(), counters);
+        scratch = new Scratch(link);
+        link.connection.addCommitListener(new SQLiteCommitListener() {
+            @Override
+            public void onCommit() {}
+
+            @Override
+            public void onRollback() {
+                isInTransaction = false;
+            }
+        });
+    }
+
+    /** Returns false also after SQLite has rolled back by itself. */
+    boolean isInTransaction() {
+        return isInTransaction;
+    }
+
+    void begin() {
+        link.run("BEGIN");
+        isInTransaction = true;
+    }
+
+    void commit() {
+        link.run("COMMIT");
+        isInTransaction = false;
+        schema.transactionEnded();
+    }
+
+    /** Ends any transaction, in whatever state a failure has left it. */
+    void rollBack() {
+        try {
+            link.execute("ROLLBACK");
+        } catch (SQLException e) {
+            if (e.getErrorCode() != Codes.SQLITE_ERROR) { // that code means that no transaction is active
+                throw link.links.failure(e);
+            }
+        }
+        isInTransaction = false;
+        schema.undone();
+        schema.transactionEnded();
+        useSettings(0);
+    }
+
+    /** Sets, releases or rolls back to a savepoint. Without a transaction, a release would commit. */
+    void control(String sql) {
+        if (!isInTransaction) {
+            throw new IllegalStateException("SQLite has rolled back the handler's transaction.");
+        }
+        try {
+            Compiled statement = pool.take(sql);
+            try {
+                statement.runToEnd(List.of());
+            } finally {
+                pool.release(statement);
+            }
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+    }
+
+    int settings() {
+        return settings;
+    }
+
+    void useSettings(int wanted) {
+        int changed = settings ^ wanted;
+        if (changed == 0) {
+            return;
+        }
+        settings |= wanted; // after a failure halfway, the next reset covers all that may be on
+        for (Setting setting : Setting.values()) {
+            if (setting.isOnIn(changed)) {
+                link.set(setting + " = " + setting.isOnIn(wanted));
+            }
+        }
+        settings = wanted;
+    }
+
+    long lastRowId() {
+        return link.count("SELECT last_insert_rowid()");
+    }
+
+    /** Runs a write to its end. The caller has prepared the {@link #functions}. */
+    Outcome run(Compiled statement, List<@Nullable Object> values, boolean keepsRows) throws SQLException {
+        ParsedSql sql = statement.parsed;
+        SchemaFacts facts = schema.facts();
+        // With statistics, a plan depends on what date('now') was when the statement was compiled.
+        try (Compiled fresh = facts.hasStatistics() ? new Compiled(link.connection, sql.text(), sql) : null) {
+            Compiled running = Objects.requireNonNullElse(fresh, statement);
+            Rows rows = null;
+            if (keepsRows) {
+                rows = running.readAll(values);
+            } else {
+                running.runToEnd(values);
+            }
+            Outcome outcome = new Outcome(rows, sql.isDml() ? counters.changes() : 0);
+            removeTracesOfBatching(sql, facts);
+            return outcome;
+        } finally {
+            schema.written(sql, facts);
+        }
+    }
+
+    private void removeTracesOfBatching(ParsedSql sql, SchemaFacts facts) throws SQLException {
+        if (facts.hasVirtualTables() || !sql.isDml()) {
+            link.execute("SAVEPOINT pando_flush"); // makes a full-text index write what it has buffered
+            link.execute("RELEASE pando_flush");
+        }
+        if (sql.kind() == ParsedSql.Kind.ANALYZE) { // the records are written only when a batch is applied
+            link.execute("DELETE FROM main.sqlite_stat1 WHERE tbl = 'pando_records'");
+            link.execute("DELETE FROM main.sqlite_stat4 WHERE tbl = 'pando_records'");
+        }
+    }
+
+    /** Repeats all writes of a handler, in the open transaction. */
+    void replay(byte[] changes, long dateMs) {
+        replay(new ChangesReader(changes), changes.length, dateMs);
+        useSettings(0);
+    }
+
+    /** Repeats the writes before an offset. */
+    void replay(ChangesReader changes, int endOffset, long dateMs) {
+        while (changes.offset() < endOffset) {
+            try {
+                replay(changes.next(), dateMs);
+            } catch (SQLException e) {
+                throw link.links.failure(e);
+            }
+        }
+    }
+
+    private void replay(Write write, long dateMs) throws SQLException {
+        useSettings(write.settings());
+        Long lastRowId = write.lastRowId();
+        if (lastRowId != null) {
+            scratch.setLastRowId(lastRowId);
+        }
+        functions.use(dateMs, write.inputs());
+        schema.facts(); // any reload must precede the compilation
+        Compiled statement = pool.take(write.sql());
+        try {
+            long changedRows =
+                    run(statement, write.values(), /* keepsRows= */ false).changedRows();
+            if (changedRows != write.changedRows()) {
+                throw new IllegalStateException("A statement changed " + changedRows + " rows on this member, but "
+                        + write.changedRows() + " on the leader, so their databases differ: " + write.sql());
+            }
+        } finally {
+            pool.release(statement);
+        }
+    }
+}

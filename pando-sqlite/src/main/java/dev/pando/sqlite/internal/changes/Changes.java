@@ -1,0 +1,101 @@
+package dev.pando.sqlite.internal.changes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes a handler's writes, in the format of {@code docs/reference/storage-format.md}. Not thread-safe. */
+public final class Changes {
+    /** The first byte of a sequence of writes. */
+    public static final byte STATEMENTS = 1;
+
+    /** The first byte of a migration, which contains such a sequence. */
+    public static final byte MIGRATION = 2;
+
+    static final byte NULL = 0;
+    static final byte INTEGER = 1;
+    static final byte REAL = 2;
+    static final byte TEXT = 3;
+    static final byte BLOB = 4;
+
+    /** The offset of the first write with each SQL text. Later writes refer to it. */
+    private final Map<String, Integer> offsets = new HashMap<>();
+
+    private ByteBuffer buffer = ByteBuffer.allocate(256);
+
+    public void add(Write write) {
+        if (size() == 0) {
+            reserve(1).put(STATEMENTS);
+        }
+        Integer earlier = offsets.putIfAbsent(write.sql(), size());
+        putValue(earlier == null ? write.sql() : Long.valueOf(earlier));
+        putNumber(write.values().size());
+        write.values().forEach(this::putValue);
+        putNumber(write.settings());
+        putValue(write.lastRowId());
+        putValue(write.inputs().seed);
+        putNumber(write.inputs().results.size());
+        write.inputs().results.forEach((call, result) -> {
+            putValue(call);
+            putValue(result);
+        });
+        putNumber(write.changedRows());
+    }
+
+    public int size() {
+        return buffer.position();
+    }
+
+    /** Removes the writes that were added since {@link #size} returned the given value. */
+    public void truncate(int size) {
+        buffer.position(size);
+        offsets.values().removeIf(offset -> offset >= size);
+    }
+
+    public byte[] toBytes() {
+        return Arrays.copyOf(buffer.array(), size());
+    }
+
+    private void putValue(@Nullable Object value) {
+        if (value == null) {
+            reserve(1).put(NULL);
+        } else if (value instanceof Double real) {
+            reserve(1 + Double.BYTES).put(REAL).putDouble(real);
+        } else if (value instanceof Number integer) {
+            reserve(1).put(INTEGER);
+            putNumber(integer.longValue());
+        } else if (value instanceof String text) {
+            putBytes(TEXT, text.getBytes(UTF_8));
+        } else {
+            putBytes(BLOB, (byte[]) value);
+        }
+    }
+
+    private void putBytes(byte type, byte[] bytes) {
+        reserve(1).put(type);
+        putNumber(bytes.length);
+        reserve(bytes.length).put(bytes);
+    }
+
+    /** Writes unsigned LEB128. */
+    private void putNumber(long number) {
+        long rest = number;
+        while ((rest >>> 7) != 0) {
+            reserve(1).put((byte) (rest | 0x80));
+            rest >>>= 7;
+        }
+        reserve(1).put((byte) rest);
+    }
+
+    private ByteBuffer reserve(int bytes) {
+        if (buffer.remaining() < bytes) {
+            int capacity = Math.max(2 * buffer.capacity(), Math.addExact(size(), bytes));
+            buffer = ByteBuffer.allocate(capacity).put(buffer.flip());
+        }
+        return buffer;
+    }
+}

@@ -1,0 +1,88 @@
+package dev.pando.sqlite.internal.changes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes {@link Changes}, one write at a time. Not thread-safe. */
+public final class ChangesReader {
+    private final ByteBuffer buffer;
+    private final Map<Long, String> sqlByOffset = new HashMap<>();
+
+    public ChangesReader(byte[] changes) {
+        buffer = ByteBuffer.wrap(changes);
+        byte format = changes.length == 0 ? Changes.STATEMENTS : buffer.get();
+        if (format != Changes.STATEMENTS) {
+            throw new IllegalArgumentException(
+                    "The SQLite changes have the unknown format " + format + ". Upgrade Pando on this member.");
+        }
+    }
+
+    public int offset() {
+        return buffer.position();
+    }
+
+    public Write next() {
+        String sql = readSql();
+        List<@Nullable Object> values = new ArrayList<>();
+        for (long left = readNumber(); left > 0; left--) {
+            values.add(readValue());
+        }
+        int settings = (int) readNumber();
+        Long lastRowId = (Long) readValue();
+        Inputs inputs = Inputs.forReplay();
+        inputs.seed = (byte[]) readValue();
+        for (long left = readNumber(); left > 0; left--) {
+            String call = (String) Objects.requireNonNull(readValue());
+            inputs.results.put(call, readValue());
+        }
+        return new Write(sql, values, settings, lastRowId, inputs, readNumber());
+    }
+
+    private String readSql() {
+        long offset = offset();
+        Object textOrOffset = readValue();
+        if (textOrOffset instanceof String sql) {
+            sqlByOffset.put(offset, sql);
+            return sql;
+        }
+        return Objects.requireNonNull(sqlByOffset.get(textOrOffset), "the SQL of an earlier write");
+    }
+
+    private @Nullable Object readValue() {
+        byte type = buffer.get();
+        return switch (type) {
+            case Changes.NULL -> null;
+            case Changes.INTEGER -> Long.valueOf(readNumber());
+            case Changes.REAL -> Double.valueOf(buffer.getDouble());
+            case Changes.TEXT -> new String(readBytes(), UTF_8);
+            case Changes.BLOB -> readBytes();
+            default ->
+                throw new IllegalArgumentException("The SQLite changes have a value of the unknown type " + type + ".");
+        };
+    }
+
+    private byte[] readBytes() {
+        long length = Objects.checkIndex(readNumber(), buffer.remaining() + 1L);
+        byte[] bytes = new byte[(int) length];
+        buffer.get(bytes);
+        return bytes;
+    }
+
+    private long readNumber() {
+        long number = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = buffer.get();
+            number |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return number;
+            }
+        }
+    }
+}

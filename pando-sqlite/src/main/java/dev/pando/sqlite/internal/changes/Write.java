@@ -1,0 +1,20 @@
+package dev.pando.sqlite.internal.changes;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One statement that has succeeded on the leader, with everything but the data and the date that decided its effect.
+ *
+ * @param values the parameters: null, {@code Long}, {@code Double}, {@code String} or {@code byte[]}
+ * @param settings the bits of each {@link Setting} that was on
+ * @param lastRowId {@code last_insert_rowid()} before the statement; null if the statement cannot read it
+ * @param changedRows {@code changes()} after an insert, update or delete; otherwise 0
+ */
+public record Write(
+        String sql,
+        List<@Nullable Object> values,
+        int settings,
+        @Nullable Long lastRowId,
+        Inputs inputs,
+        long changedRows) {}

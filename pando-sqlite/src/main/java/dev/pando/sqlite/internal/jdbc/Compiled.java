@@ -1,0 +1,100 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.core.DB;
+import org.sqlite.jdbc4.JDBC4PreparedStatement;
+
+/** A prepared statement of the driver that exposes its parameters, as the driver's setters have converted them. */
+public final class Compiled extends JDBC4PreparedStatement {
+    public final ParsedSql parsed;
+
+    /** The SQL by which the {@link StatementPool} finds this statement. */
+    final String key;
+
+    /** Whether the schema may have changed since the compilation. */
+    boolean isOutdated;
+
+    public Compiled(SQLiteConnection connection, String key, ParsedSql parsed) throws SQLException {
+        super(connection, parsed.text());
+        this.key = key;
+        this.parsed = parsed;
+    }
+
+    boolean hasColumns() {
+        return columnCount > 0;
+    }
+
+    /** Returns a copy of the parameters that the handler cannot change, in SQLite's five types. */
+    List<@Nullable Object> values() {
+        List<@Nullable Object> values = new ArrayList<>(paramCount);
+        for (int i = 0; i < paramCount; i++) {
+            values.add(batch == null ? null : copyOf(batch[i]));
+        }
+        return values;
+    }
+
+    private static @Nullable Object copyOf(@Nullable Object value) {
+        if (value instanceof Float || value instanceof Double) {
+            return ((Number) value).doubleValue();
+        }
+        if (value instanceof Number integer) {
+            return integer.longValue();
+        }
+        return value instanceof byte[] bytes ? bytes.clone() : value;
+    }
+
+    /** Starts a statement that has columns. */
+    ResultSet open(List<@Nullable Object> values, long maxRows) throws SQLException {
+        batch = values.toArray();
+        setLargeMaxRows(maxRows);
+        return executeQuery();
+    }
+
+    /** Runs the statement to its end, and returns its rows; null if it has no columns. */
+    public @Nullable Rows readAll(List<@Nullable Object> values) throws SQLException {
+        if (!hasColumns()) {
+            runToEnd(values);
+            return null;
+        }
+        try (ResultSet result = open(values, 0)) {
+            return Rows.read(result);
+        }
+    }
+
+    /** Runs the statement to its end, and ignores any rows. */
+    public void runToEnd(List<@Nullable Object> values) throws SQLException {
+        try {
+            int code = getDatabase().execute(this, values.toArray()) ? SQLITE_ROW : SQLITE_DONE;
+            while (code == SQLITE_ROW) {
+                code = pointer.safeRunInt(DB::step);
+            }
+            if (code != SQLITE_DONE) {
+                getDatabase().throwex(code);
+            }
+        } catch (SQLException e) {
+            reset();
+            throw e;
+        }
+    }
+
+    /** The driver forgets the columns when a result is closed. */
+    @Override
+    public ResultSetMetaData getMetaData() throws SQLException {
+        rs.colsMeta = pointer.safeRun(DB::column_names);
+        return super.getMetaData();
+    }
+
+    /** Ends any execution. The driver has already finalized a statement after most failures. */
+    void reset() throws SQLException {
+        if (!pointer.isClosed()) {
+            rs.close();
+            pointer.safeRunInt(DB::reset);
+        }
+    }
+}

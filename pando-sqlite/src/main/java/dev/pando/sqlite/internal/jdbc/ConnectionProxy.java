@@ -1,0 +1,175 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.jdbc4.JDBC4DatabaseMetaData;
+
+/** A logical connection. Like the driver, it turns JDBC's transaction calls into SQL's. */
+final class ConnectionProxy extends JdbcProxy<Connection> {
+    final LogicalTransaction transaction;
+
+    /** The statements and metadata results that close with this connection. */
+    final Set<JdbcProxy<?>> children = new LinkedHashSet<>();
+
+    private final boolean survivesClose;
+    private boolean isAutoCommit = true;
+    private boolean isClosed;
+    private int isolation = Connection.TRANSACTION_SERIALIZABLE;
+    private int savepointCount;
+
+    private record NamedSavepoint(int getSavepointId, String getSavepointName) implements Savepoint {}
+
+    ConnectionProxy(Connections connections, boolean survivesClose) {
+        super(connections, Connection.class);
+        this.transaction = new LogicalTransaction(connections.backend, connections.frames);
+        this.survivesClose = survivesClose;
+    }
+
+    @Override
+    @Nullable Object call(Method method, Object[] arguments) throws SQLException {
+        Connection driver = connections.pool.connection;
+        return switch (method.getName()) {
+            case "createStatement" -> newStatement(null, arguments);
+            case "prepareStatement" ->
+                newStatement(
+                        (String) Objects.requireNonNull(arguments[0], "sql"),
+                        Arrays.copyOfRange(arguments, 1, arguments.length));
+            case "getMetaData" -> metadata();
+            case "getAutoCommit" -> isAutoCommit;
+            case "getTransactionIsolation" -> isolation;
+            case "isReadOnly" -> connections.backend.isReadOnly();
+            case "getTypeMap" -> new HashMap<String, Class<?>>();
+            case "setSavepoint" -> setSavepoint(arguments.length == 0 ? null : (String) arguments[0]);
+            default -> {
+                if (method.getReturnType() != void.class) {
+                    yield forward(driver, method, arguments);
+                }
+                change(method.getName(), arguments);
+                yield null;
+            }
+        };
+    }
+
+    private void change(String method, Object[] arguments) throws SQLException {
+        switch (method) {
+            case "setAutoCommit" -> setAutoCommit((Boolean) arguments[0]);
+            case "commit" -> commit();
+            case "rollback" -> rollBack(arguments);
+            case "releaseSavepoint" -> transaction.release(nameOf(arguments[0]));
+            case "setTransactionIsolation" -> isolation = (Integer) arguments[0];
+            default -> {} // a hint, such as setReadOnly, which must not reach the shared connection
+        }
+    }
+
+    /** @param cursor a result's type and concurrency, if it has two or more elements */
+    private Statement newStatement(@Nullable String sql, Object[] cursor) throws SQLException {
+        Connection driver = connections.pool.connection;
+        Statement options = cursor.length < 2
+                ? driver.createStatement()
+                : driver.createStatement((Integer) cursor[0], (Integer) cursor[1]);
+        StatementProxy statement =
+                sql == null ? new PlainStatementProxy(this, options) : new PreparedStatementProxy(this, options, sql);
+        children.add(statement);
+        return statement.proxy;
+    }
+
+    private void setAutoCommit(boolean isOn) throws SQLException {
+        if (isOn == isAutoCommit) {
+            return;
+        }
+        isAutoCommit = isOn;
+        if (isOn) {
+            transaction.commit();
+        } else {
+            transaction.begin();
+        }
+    }
+
+    private void commit() throws SQLException {
+        requireManualCommit();
+        transaction.commit();
+        transaction.begin();
+    }
+
+    private void rollBack(Object[] arguments) throws SQLException {
+        if (arguments.length > 0) {
+            transaction.rollBackTo(nameOf(arguments[0]));
+            return;
+        }
+        requireManualCommit();
+        transaction.rollBack();
+        transaction.begin();
+    }
+
+    private Savepoint setSavepoint(@Nullable String name) throws SQLException {
+        isAutoCommit = false;
+        savepointCount++;
+        Savepoint savepoint =
+                new NamedSavepoint(savepointCount, name == null ? "SQLITE_SAVEPOINT_" + savepointCount : name);
+        transaction.setSavepoint(savepoint.getSavepointName());
+        return savepoint;
+    }
+
+    private String nameOf(Object savepoint) throws SQLException {
+        requireManualCommit();
+        return ((Savepoint) savepoint).getSavepointName();
+    }
+
+    private void requireManualCommit() throws SQLException {
+        if (isAutoCommit) {
+            throw new SQLException("database in auto-commit mode");
+        }
+    }
+
+    private DatabaseMetaData metadata() {
+        DatabaseMetaData target = new JDBC4DatabaseMetaData(connections.pool.connection);
+        return view(DatabaseMetaData.class, (method, arguments) -> {
+            if (method.getReturnType() == ResultSet.class) {
+                return queryMetadata(target, method, arguments);
+            }
+            return method.getReturnType() == Connection.class ? proxy : forward(target, method, arguments);
+        });
+    }
+
+    private ResultSet queryMetadata(DatabaseMetaData target, Method method, Object[] arguments) throws SQLException {
+        TrackingConnection driver = connections.pool.connection;
+        driver.created = connections.metadataStatements;
+        try {
+            Object result = connections.backend.read(() -> Objects.requireNonNull(forward(target, method, arguments)));
+            ResultProxy rows = new ResultProxy(connections, null, (ResultSet) result);
+            children.add(rows);
+            return rows.proxy;
+        } finally {
+            driver.created = null;
+        }
+    }
+
+    @Override
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    void close() throws SQLException {
+        if (!survivesClose) {
+            isClosed = true;
+            for (JdbcProxy<?> child : List.copyOf(children)) {
+                child.close();
+            }
+        }
+        transaction.discard();
+        isAutoCommit = true;
+    }
+}

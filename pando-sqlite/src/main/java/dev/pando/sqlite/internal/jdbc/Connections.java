@@ -1,0 +1,85 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The logical connections of one run of a handler, which share one connection of the driver. */
+public final class Connections {
+    final Backend backend;
+    final StatementPool pool;
+    final List<Statement> metadataStatements = new ArrayList<>();
+
+    /** The savepoints of all connections, by depth. */
+    final List<LogicalTransaction.Frame> frames = new ArrayList<>();
+
+    /** What has ended a call halfway, so that the database and the recorded writes may disagree; otherwise null. */
+    @Nullable Throwable failure;
+
+    private final Thread thread = Thread.currentThread();
+    private volatile boolean isEnded;
+
+    public Connections(Backend backend, StatementPool pool) {
+        this.backend = backend;
+        this.pool = pool;
+    }
+
+    /** Returns the handler's argument. It stays usable after {@code close}, because libraries close what they get. */
+    public Connection openFirst() {
+        return new ConnectionProxy(this, /* survivesClose= */ true).proxy;
+    }
+
+    public Connection open() throws SQLException {
+        requireUsable();
+        return new ConnectionProxy(this, /* survivesClose= */ false).proxy;
+    }
+
+    boolean isEnded() {
+        return isEnded;
+    }
+
+    boolean isAccessible() {
+        return !isEnded && thread.equals(Thread.currentThread());
+    }
+
+    void requireUsable() throws SQLException {
+        if (!isAccessible()) {
+            throw new SQLException(
+                    isEnded
+                            ? "The handler that received this connection has returned. Do not keep the connection."
+                            : "Only the handler's own thread can use its connection.");
+        }
+        backend.checkLimits();
+        if (failure != null) {
+            throw new SQLException("The handler cannot continue after " + failure, failure);
+        }
+    }
+
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
+    /** Returns whether the handler began a transaction, wrote in it, and neither committed nor rolled back. */
+    public boolean hasUndecidedWrites() {
+        return frames.stream().anyMatch(LogicalTransaction.Frame::hasUndecidedWrites);
+    }
+
+    /** Closes everything, and throws any failure that the handler may have caught. */
+    public void end() {
+        isEnded = true;
+        metadataStatements.forEach(StatementPool::closeQuietly);
+        if (failure != null) {
+            pool.clear();
+        }
+        pool.releaseAll();
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        if (failure instanceof RuntimeException exception) {
+            throw exception;
+        }
+    }
+}

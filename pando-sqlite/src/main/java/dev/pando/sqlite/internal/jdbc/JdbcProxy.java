@@ -1,0 +1,134 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** The entry point of each JDBC call by a handler. No object of the driver ever reaches the handler. */
+abstract class JdbcProxy<T> implements InvocationHandler {
+    private static final Object[] NO_ARGUMENTS = {};
+
+    final Connections connections;
+    final T proxy;
+
+    private final Class<? extends T> type;
+
+    /** Carries an unchecked exception with which the driver has rejected an argument. The handler may catch that. */
+    private static final class BadArgument extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final RuntimeException thrown;
+
+        BadArgument(RuntimeException thrown) {
+            this.thrown = thrown;
+        }
+    }
+
+    JdbcProxy(Connections connections, Class<? extends T> type) {
+        this.connections = connections;
+        this.type = type;
+        this.proxy = type.cast(Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this));
+    }
+
+    /** Handles a call on the handler's thread, while this object is open. */
+    abstract @Nullable Object call(Method method, Object[] arguments) throws SQLException;
+
+    abstract boolean isClosed();
+
+    void close() throws SQLException {}
+
+    @Nullable Object callWhenClosed(Method method) throws SQLException {
+        throw new SQLException("The " + type.getSimpleName() + " is closed.");
+    }
+
+    @Override
+    public final @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws SQLException {
+        Object[] arguments = given == null ? NO_ARGUMENTS : given;
+        return switch (method.getName()) {
+            case "equals" -> self == arguments[0];
+            case "hashCode" -> System.identityHashCode(self);
+            case "toString" -> "Pando's SQLite " + type.getSimpleName();
+            case "isWrapperFor" -> ((Class<?>) arguments[0]).isInstance(self);
+            case "unwrap" -> unwrap((Class<?>) arguments[0]);
+            case "isClosed" -> connections.isEnded() || isClosed();
+            case "isValid" -> connections.isAccessible() && !isClosed();
+            case "cancel" -> null; // the driver's interrupt could hit another handler
+            case "close", "abort" -> {
+                boolean isOpen = connections.isAccessible() && !connections.hasFailed() && !isClosed();
+                yield isOpen ? guard(method, arguments, /* closes= */ true) : null;
+            }
+            default -> {
+                connections.requireUsable();
+                yield isClosed() ? callWhenClosed(method) : guard(method, arguments, /* closes= */ false);
+            }
+        };
+    }
+
+    private @Nullable Object guard(Method method, Object[] arguments, boolean closes) throws SQLException {
+        try {
+            if (closes) {
+                close();
+                return null;
+            }
+            return call(method, arguments);
+        } catch (BadArgument e) {
+            throw e.thrown;
+        } catch (RuntimeException | Error e) {
+            connections.failure = e; // calls no method, because the stack may be full
+            throw e;
+        }
+    }
+
+    private T unwrap(Class<?> wanted) throws SQLException {
+        if (!wanted.isInstance(proxy)) {
+            throw new SQLException("A handler cannot use the driver's " + wanted.getSimpleName() + ". Use plain JDBC.");
+        }
+        return proxy;
+    }
+
+    static @Nullable Object forward(Object target, Method method, Object[] arguments) throws SQLException {
+        try {
+            return method.invoke(target, arguments);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        } catch (InvocationTargetException e) {
+            Throwable thrown = e.getTargetException();
+            if (thrown instanceof Error error) {
+                throw error;
+            }
+            if (thrown instanceof RuntimeException unchecked) {
+                throw new BadArgument(unchecked);
+            }
+            throw thrown instanceof SQLException error ? error : new SQLException(thrown);
+        }
+    }
+
+    /** Handles the calls of a {@link #view}. */
+    interface Calls {
+        @Nullable Object call(Method method, Object[] arguments) throws SQLException;
+    }
+
+    /** Returns an object, such as metadata, that is valid while this one is open. */
+    final <V> V view(Class<V> viewType, Calls calls) {
+        JdbcProxy<T> owner = this;
+        JdbcProxy<V> view = new JdbcProxy<>(connections, viewType) {
+            @Override
+            @Nullable Object call(Method method, Object[] arguments) throws SQLException {
+                return calls.call(method, arguments);
+            }
+
+            @Override
+            boolean isClosed() {
+                return owner.isClosed();
+            }
+        };
+        return view.proxy;
+    }
+
+    final <V> V viewOf(Class<V> viewType, V target) {
+        return view(viewType, (method, arguments) -> forward(target, method, arguments));
+    }
+}

@@ -1,0 +1,65 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One classified statement.
+ *
+ * @param text what SQLite compiles, which may be a replacement for the handler's SQL
+ * @param argument the name of a savepoint or a setting; otherwise empty
+ * @param names the words and quoted names in a write, in upper case
+ * @param objection why no handler may run the statement; null if it is allowed
+ */
+public record ParsedSql(
+        Kind kind,
+        String text,
+        String argument,
+        Set<String> names,
+        @Nullable String objection) {
+    /** Decides how a statement runs. */
+    public enum Kind {
+        SELECT,
+
+        /** A pragma or an {@code EXPLAIN} that only reads. While it is open, SQLite may count it as a write. */
+        REPORT,
+
+        INSERT,
+        UPDATE_OR_DELETE,
+        ANALYZE,
+
+        /** Any other write, such as DDL. */
+        DEFINITION,
+
+        BEGIN,
+        COMMIT,
+        ROLLBACK,
+        SAVEPOINT,
+        RELEASE,
+        ROLLBACK_TO,
+        SWITCH_ON,
+        SWITCH_OFF,
+        IGNORED
+    }
+
+    public static ParsedSql of(Kind kind, String text, String argument) {
+        return new ParsedSql(kind, text, argument, Set.of(), null);
+    }
+
+    /** Returns a statement whose own text must not be compiled, because compiling a pragma already applies it. */
+    public static ParsedSql withoutText(Kind kind, String argument) {
+        return of(kind, "RELEASE pando_nothing", argument);
+    }
+
+    public static ParsedSql ignored() {
+        return withoutText(Kind.IGNORED, "");
+    }
+
+    public static ParsedSql rejected(String objection) {
+        return new ParsedSql(Kind.IGNORED, ignored().text, "", Set.of(), objection);
+    }
+
+    public boolean isDml() {
+        return kind == Kind.INSERT || kind == Kind.UPDATE_OR_DELETE;
+    }
+}

@@ -1,0 +1,99 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.lang.reflect.Method;
+import java.sql.BatchUpdateException;
+import java.sql.ParameterMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link PreparedStatement}. The driver's own setters convert each parameter, once. */
+final class PreparedStatementProxy extends StatementProxy {
+    private final Compiled statement;
+    private final List<List<@Nullable Object>> batch = new ArrayList<>();
+
+    PreparedStatementProxy(ConnectionProxy connection, Statement options, String sql) throws SQLException {
+        super(connection, options, PreparedStatement.class);
+        statement = compile(sql);
+    }
+
+    @Override
+    @Nullable Object call(Method method, Object[] arguments) throws SQLException {
+        String name = method.getName();
+        if (method.getDeclaringClass() == PreparedStatement.class && name.startsWith("set")) {
+            return forward(statement, method, arguments);
+        }
+        if (arguments.length > 0 && (name.startsWith("execute") || name.equals("addBatch"))) {
+            throw new SQLException("method cannot be called on a PreparedStatement");
+        }
+        return switch (name) {
+            case "clearParameters" -> forward(statement, method, arguments);
+            case "getMetaData" -> viewOf(ResultSetMetaData.class, statement.getMetaData());
+            case "getParameterMetaData" -> viewOf(ParameterMetaData.class, statement);
+            default -> super.call(method, arguments);
+        };
+    }
+
+    @Override
+    boolean execute(Object[] arguments) throws SQLException {
+        run(statement, statement.values());
+        updateGeneratedKey(statement.parsed);
+        return statement.hasColumns();
+    }
+
+    @Override
+    ResultSet executeQuery(Object[] arguments) throws SQLException {
+        if (!statement.hasColumns()) {
+            throw new SQLException("Query does not return results");
+        }
+        run(statement, statement.values());
+        return requireResult();
+    }
+
+    @Override
+    long executeUpdate(Object[] arguments) throws SQLException {
+        if (statement.hasColumns()) {
+            throw new SQLException("Query returns results");
+        }
+        execute(arguments);
+        return backend.changedRows();
+    }
+
+    @Override
+    void addBatch(Object[] arguments) {
+        batch.add(statement.values());
+    }
+
+    @Override
+    long[] executeBatch() throws SQLException {
+        long[] counts = new long[batch.size()];
+        try {
+            for (int i = 0; i < counts.length; i++) {
+                run(statement, batch.get(i));
+                boolean hadRow = skipRows();
+                if (hadRow) {
+                    throw new BatchUpdateException("batch entry " + i + ": query returns results", toInts(counts));
+                }
+                counts[i] = backend.changedRows();
+            }
+            return counts;
+        } finally {
+            clearBatch();
+        }
+    }
+
+    @Override
+    void clearBatch() {
+        batch.clear();
+    }
+
+    @Override
+    void release() {
+        connections.pool.release(statement);
+    }
+}

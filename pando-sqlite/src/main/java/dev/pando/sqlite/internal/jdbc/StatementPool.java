@@ -1,0 +1,75 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Lends out the compiled statements of one connection, and keeps the most recently used ones. */
+public final class StatementPool {
+    private static final int MAX_IDLE = 256;
+    private static final int MAX_KEPT_SQL_LENGTH = 8_192;
+
+    final TrackingConnection connection;
+
+    private final Function<String, ParsedSql> parser;
+    private final Map<String, Compiled> idle = new LinkedHashMap<>();
+    private final Set<Compiled> lent = new LinkedHashSet<>();
+
+    public StatementPool(TrackingConnection connection, Function<String, ParsedSql> parser) {
+        this.connection = connection;
+        this.parser = parser;
+    }
+
+    /** Returns the first statement in some SQL, for the caller's exclusive use. */
+    public Compiled take(String sql) throws SQLException {
+        Compiled statement = idle.remove(sql);
+        if (statement == null) {
+            statement = new Compiled(connection, sql, parser.apply(sql));
+        }
+        lent.add(statement);
+        return statement;
+    }
+
+    public void release(Compiled statement) {
+        boolean isReusable = !statement.isOutdated && statement.key.length() <= MAX_KEPT_SQL_LENGTH;
+        try {
+            statement.reset();
+            statement.clearParameters();
+        } catch (SQLException e) {
+            isReusable = false; // the driver has finalized it
+        }
+        lent.remove(statement);
+        Compiled surplus = isReusable ? idle.put(statement.key, statement) : statement;
+        if (idle.size() > MAX_IDLE) {
+            surplus = idle.remove(idle.keySet().iterator().next());
+        }
+        if (surplus != null) {
+            closeQuietly(surplus);
+        }
+    }
+
+    /** Takes back what a handler has left open. An open result would make a later {@code DROP TABLE} fail. */
+    void releaseAll() {
+        List.copyOf(lent).forEach(this::release);
+    }
+
+    /** Closes the idle statements now, and the others when they are released. */
+    public void clear() {
+        lent.forEach(statement -> statement.isOutdated = true);
+        idle.values().forEach(StatementPool::closeQuietly);
+        idle.clear();
+    }
+
+    static void closeQuietly(Statement statement) {
+        try {
+            statement.close();
+        } catch (SQLException e) {
+            // SQLite repeats the statement's last error, which its caller has already received.
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import dev.pando.sqlite.internal.changes.Setting;
+import java.lang.reflect.Method;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
+
+/** What plain and prepared statements share: running one compiled statement, and holding its result. */
+abstract class StatementProxy extends JdbcProxy<Statement> {
+    final Backend backend;
+
+    private final ConnectionProxy connection;
+
+    /** A statement of the driver that never runs. It validates and keeps options such as the fetch size. */
+    private final Statement options;
+
+    private @Nullable ResultProxy result;
+    private @Nullable ResultProxy keys;
+    private @Nullable Long generatedKey;
+    private long updateCount = -1;
+    private boolean isClosed;
+
+    StatementProxy(ConnectionProxy connection, Statement options, Class<? extends Statement> type) {
+        super(connection.connections, type);
+        this.backend = connections.backend;
+        this.connection = connection;
+        this.options = options;
+    }
+
+    abstract boolean execute(Object[] arguments) throws SQLException;
+
+    abstract ResultSet executeQuery(Object[] arguments) throws SQLException;
+
+    abstract long executeUpdate(Object[] arguments) throws SQLException;
+
+    abstract void addBatch(Object[] arguments) throws SQLException;
+
+    abstract long[] executeBatch() throws SQLException;
+
+    abstract void clearBatch();
+
+    /** Returns the compiled statement to the pool. */
+    abstract void release();
+
+    @Override
+    @Nullable Object call(Method method, Object[] arguments) throws SQLException {
+        return switch (method.getName()) {
+            case "execute" -> execute(arguments);
+            case "executeQuery" -> executeQuery(arguments);
+            case "executeUpdate" -> Integer.valueOf((int) executeUpdate(arguments));
+            case "executeLargeUpdate" -> Long.valueOf(executeUpdate(arguments));
+            case "executeBatch" -> toInts(executeBatch());
+            case "executeLargeBatch" -> executeBatch();
+            case "getResultSet" -> result == null ? null : result.proxy;
+            case "getUpdateCount" -> Integer.valueOf((int) updateCount);
+            case "getLargeUpdateCount" -> Long.valueOf(updateCount);
+            case "getGeneratedKeys" -> generatedKeys();
+            case "getConnection" -> connection.proxy;
+            case "getMoreResults" -> {
+                clearResult();
+                yield false;
+            }
+            case "addBatch" -> {
+                addBatch(arguments);
+                yield null;
+            }
+            case "clearBatch" -> {
+                clearBatch();
+                yield null;
+            }
+            default -> forward(options, method, arguments);
+        };
+    }
+
+    static int[] toInts(long[] counts) {
+        return Arrays.stream(counts).mapToInt(count -> (int) count).toArray();
+    }
+
+    final Compiled compile(String sql) throws SQLException {
+        Compiled statement = backend.read(() -> connections.pool.take(sql));
+        if (statement.parsed.objection() != null) {
+            connections.pool.release(statement);
+            throw new SQLException(statement.parsed.objection());
+        }
+        return statement;
+    }
+
+    /** Runs a statement, and returns the number of changed rows, including those of triggers and cascades. */
+    final long run(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        backend.checkLimits();
+        clearResult();
+        long maxRows = options.getLargeMaxRows();
+        if (statement.parsed.kind() == ParsedSql.Kind.SELECT) {
+            result = new ResultProxy(connections, this, backend.read(() -> statement.open(values, maxRows)));
+            return 0;
+        }
+        Backend.Result outcome = runToEnd(statement, values);
+        Rows rows = outcome.rows();
+        if (rows == null) {
+            updateCount = backend.changedRows();
+        } else {
+            result = BufferedResultProxy.of(this, rows.limitedTo(maxRows));
+        }
+        return outcome.totalChanges();
+    }
+
+    private Backend.Result runToEnd(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        LogicalTransaction transaction = connection.transaction;
+        String argument = statement.parsed.argument();
+        switch (statement.parsed.kind()) {
+            case INSERT, UPDATE_OR_DELETE, ANALYZE, DEFINITION -> {
+                transaction.beforeWrite();
+                return backend.write(statement, values, transaction::discard);
+            }
+            case SELECT, REPORT -> {
+                return backend.read(() -> new Backend.Result(statement.readAll(values), 0));
+            }
+            case BEGIN -> transaction.begin();
+            case COMMIT -> transaction.commit();
+            case ROLLBACK -> transaction.rollBack();
+            case SAVEPOINT -> transaction.setSavepoint(argument);
+            case RELEASE -> transaction.release(argument);
+            case ROLLBACK_TO -> transaction.rollBackTo(argument);
+            case SWITCH_ON -> backend.set(Setting.valueOf(argument), true);
+            case SWITCH_OFF -> backend.set(Setting.valueOf(argument), false);
+            case IGNORED -> {}
+        }
+        return new Backend.Result(null, 0);
+    }
+
+    final ResultSet requireResult() throws SQLException {
+        if (result == null) {
+            throw new SQLException("query does not return ResultSet", "SQLITE_DONE", Codes.SQLITE_DONE);
+        }
+        return result.proxy;
+    }
+
+    /** Reads any result to its end, and returns whether it had a row. */
+    final boolean skipRows() throws SQLException {
+        if (result == null) {
+            return false;
+        }
+        boolean hadRow = result.next();
+        boolean hasRow = hadRow;
+        while (hasRow) {
+            hasRow = result.next();
+        }
+        clearResult();
+        return hadRow;
+    }
+
+    final void clearResult() throws SQLException {
+        updateCount = -1;
+        if (result != null) {
+            result.discard();
+            result = null;
+        }
+    }
+
+    final void updateGeneratedKey(ParsedSql sql) throws SQLException {
+        clearKeys();
+        generatedKey = sql.kind() == ParsedSql.Kind.INSERT ? Long.valueOf(backend.lastRowId()) : null;
+    }
+
+    private ResultSet generatedKeys() throws SQLException {
+        if (keys == null || keys.isClosed()) {
+            keys = BufferedResultProxy.of(this, Rows.ofGeneratedKey(generatedKey));
+        }
+        return keys.proxy;
+    }
+
+    private void clearKeys() throws SQLException {
+        if (keys != null) {
+            keys.discard();
+            keys = null;
+        }
+    }
+
+    final void resultClosed(ResultProxy closed) throws SQLException {
+        if (closed.equals(result) && options.isCloseOnCompletion()) {
+            close();
+        }
+    }
+
+    @Override
+    final boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    final void close() throws SQLException {
+        isClosed = true;
+        connection.children.remove(this);
+        clearResult();
+        clearKeys();
+        release();
+    }
+}
