@@ -4,6 +4,7 @@ import dev.pando.core.Event;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
@@ -55,6 +56,9 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         sendRegistrations(member);
         components.level.connected(member);
         components.poller.reconnected(member);
+        if (GroupNames.METADATA.equals(resources.environment().groupName())) {
+            components.statusPublisher.refresh(); // a new host's level must hold back the other groups at once
+        }
         if (components.divergence != null) {
             components.divergence.connected(member);
         }
