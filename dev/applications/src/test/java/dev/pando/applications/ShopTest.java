@@ -115,7 +115,7 @@ final class ShopTest {
         checkAll();
 
         for (ShopProcess shop : shops) {
-            get(shop, "/stock/tea"); // a linearizable read, so the instance has applied the last command
+            shop.catchUp();
         }
         shops.forEach(ShopProcess::kill);
         List<String> dump = shops.get(0).dump();
