@@ -42,6 +42,16 @@
     <!-- Test dependencies of the other modules, whose tests run against the mutants. -->
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-sqlite</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-recipes</artifactId>
       <scope>runtime</scope>
     </dependency>

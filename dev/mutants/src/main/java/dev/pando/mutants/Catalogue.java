@@ -26,6 +26,7 @@ final class Catalogue {
                     BackupMutants.ALL,
                     RetentionMutants.ALL,
                     MachineMutants.ALL,
+                    EffectMutants.ALL,
                     ContainmentMutants.ALL,
                     SlowApplicationMutants.ALL,
                     DivergenceMutants.ALL,

@@ -89,6 +89,9 @@ record Mutant(
         if (modules.contains(SourceModule.STORAGE)) {
             modules.add(SourceModule.RAFT); // has the tests that observe fsyncs on the real disk
         }
+        if (name.startsWith("transaction-")) { // only a service makes the library evaluate commands
+            modules.addAll(Set.of(SourceModule.SERVICE, SourceModule.SQLITE));
+        }
         return modules;
     }
 }

@@ -46,7 +46,7 @@ final class RuleTestWorker {
 
     /**
      * Returns the test classes in running order: pitfall tests, other unit tests, seeded network tests, and tests of
-     * whole members. Omits architecture and browser tests.
+     * whole members. Omits architecture and browser tests, and those that need a SQL library.
      */
     private static List<String> names(Path testClasses, List<String> prefixes) {
         try (Stream<Path> files = Files.walk(testClasses)) {
@@ -56,6 +56,7 @@ final class RuleTestWorker {
                             .replace(java.io.File.separatorChar, '.'))
                     .filter(name -> prefixes.stream().anyMatch(name::startsWith) && !name.endsWith(".ArchitectureTest"))
                     .filter(name -> !name.startsWith("dev.pando.http.console."))
+                    .filter(name -> !name.matches("dev\\.pando\\.sqlite\\.(libraries\\..*|LibrariesTest|CommandsTest)"))
                     .sorted(Comparator.comparing(RuleTestWorker::rank).thenComparing(name -> name))
                     .toList();
         } catch (IOException e) {

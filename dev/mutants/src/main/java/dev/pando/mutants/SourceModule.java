@@ -11,6 +11,8 @@ enum SourceModule {
     TRANSPORT("pando-transport", "dev/pando/transport"),
     RAFT("pando-raft", "dev/pando"),
     RECIPES("pando-recipes", "dev/pando/recipes"),
+    SERVICE("pando-service", "dev/pando/service"),
+    SQLITE("pando-sqlite", "dev/pando/sqlite"),
     HTTP("pando-http", "dev/pando/http"),
     CLI("pando-cli", "dev/pando/cli"),
     /** Never mutated. Its tests are the scenarios. */
@@ -45,7 +47,7 @@ enum SourceModule {
 
     /** Returns whether the simulator and the scenarios run any of its code. */
     boolean isSimulated() {
-        return this != RECIPES && this != HTTP && this != CLI;
+        return this != RECIPES && this != SERVICE && this != SQLITE && this != HTTP && this != CLI;
     }
 
     /** Returns the working directory of its tests, which is the same as under Maven. */
