@@ -16,6 +16,7 @@ nav:
       - guide/tutorial-running.md
   - Further basics:
       - guide/services.md
+      - guide/transactions.md
       - guide/concepts.md
       - guide/errors.md
       - guide/log.md
@@ -71,6 +72,7 @@ nav:
       - internals/protocol.md
       - internals/membership.md
       - internals/snapshots.md
+      - internals/transactions.md
       - internals/repair.md
       - internals/witnesses.md
       - internals/hosts.md

@@ -252,6 +252,10 @@ tests:
         values: 0x5 1 1 0
       - series: 'pando_failing{member="m1", kind="projection"}'
         values: 0x6 1 0
+      - series: 'pando_failing{member="m1", kind="migration"}'
+        values: 0 1x6 0
+      - series: 'pando_failing{member="m2", kind="deadline"}'
+        values: 0 1x6 0
       - series: 'pando_host_replicas_failing{address="a"}'
         values: 0 3x6 0
       - series: 'pando_host_replicas_failing{address="b"}'
@@ -276,11 +280,20 @@ tests:
         alertname: ProjectionStopped
         exp_alerts: []
       - eval_time: 7m
+        alertname: ServiceWorkFailing
+        exp_alerts:
+          - exp_labels: {member: m1, kind: migration, severity: warning}
+            exp_annotations:
+              summary: A service's migration fails on leader m1. `pando status` shows the cause.
+          - exp_labels: {member: m2, kind: deadline, severity: warning}
+            exp_annotations:
+              summary: A service's deadline fails on leader m2. `pando status` shows the cause.
+      - eval_time: 7m
         alertname: HostReplicasFailing
         exp_alerts:
           - exp_labels: {address: a, severity: warning}
             exp_annotations:
-              summary: Snapshots or projections of 3 groups have failed on host a. `pando groups list` names the groups.
+              summary: Snapshots, projections, migrations or deadlines of 3 groups have failed on host a. `pando groups list` names the groups.
       - eval_time: 8m
         alertname: HostReplicasFailing
         exp_alerts: []

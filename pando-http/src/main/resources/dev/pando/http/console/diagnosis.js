@@ -158,6 +158,8 @@ function alarms(status, own) {
 const FAILURE_TEXTS = {
   snapshot: ["warning", "Remove the cause before the disk fills. The next successful snapshot ends this warning."],
   projection: ["bad", "Remove the cause, and restart the projection or the application."],
+  migration: ["warning", "Deploy a corrected release, or correct the data and transfer the leadership."],
+  deadline: ["warning", "Correct the deadline's handler or its data. The next successful retry ends this warning."],
 };
 
 /** The member that serves the page knows its own failures, even if the leader runs an older version. */
