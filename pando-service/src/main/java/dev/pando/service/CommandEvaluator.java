@@ -24,7 +24,8 @@ final class CommandEvaluator<W> {
     private final KeyTable keys;
     private final long timeoutNanos;
 
-    private record Request(RequestType type, Command<?> command, @Nullable RequestKey key, int requiredVersion) {}
+    private record Request(
+            RequestType type, Command<?> command, @Nullable RequestKey key, int requiredVersion) {}
 
     CommandEvaluator(Handlers<W, ?> handlers, EffectStore<W, ?> store, KeyTable keys, long timeoutNanos) {
         this.handlers = handlers;
@@ -57,8 +58,8 @@ final class CommandEvaluator<W> {
             RequestType type = service.declarations().request(command.getClass());
             return new Request(type, command, key, type.requiredVersion(command));
         } catch (Throwable thrown) {
-            throw new NotDoneException("The leader cannot decode the command for " + service
-                    + ", so it was not run: " + describe(thrown));
+            throw new NotDoneException(
+                    "The leader cannot decode the command for " + service + ", so it was not run: " + describe(thrown));
         }
     }
 

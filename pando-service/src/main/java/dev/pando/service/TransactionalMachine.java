@@ -96,8 +96,8 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
 
     /** The catalog activates a version shortly after its migration, but handlers must see both change together. */
     private int versionAt(Evaluation.Basis basis) {
-        int reached = Math.max(basis.activeVersion(), store.migratedVersion());
-        return Math.max(0, Math.min(reached, Math.min(readyVersion, declaredVersion)));
+        int activated = Math.min(basis.activeVersion(), readyVersion);
+        return Math.min(declaredVersion, Math.max(store.migratedVersion(), activated));
     }
 
     private void migrate(TransactionBatch alone) {

@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Registers a {@link TransactionalMachine}. Callers use the service's own type, because they need not know its mode. */
-record TransactionalPlacement<W, V>(StoreProvider<W, V> provider, Duration timeout) implements Handlers.Placement<W, V> {
+record TransactionalPlacement<W, V>(StoreProvider<W, V> provider, Duration timeout)
+        implements Handlers.Placement<W, V> {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     @SuppressWarnings("unchecked") // a store's provider has the store's type arguments
@@ -21,8 +22,8 @@ record TransactionalPlacement<W, V>(StoreProvider<W, V> provider, Duration timeo
     public RaftOptions register(RaftOptions options, Handlers<W, V> handlers) {
         MachineType<Command<?>, Outcome> declared = handlers.service().type();
         int version = Math.max(declared.version(), provider.lastMigration());
-        MachineType<Command<?>, Outcome> type = new MachineType<>(
-                declared.name(), declared.commands(), declared.results(), Evaluator.KIND, version);
+        MachineType<Command<?>, Outcome> type =
+                new MachineType<>(declared.name(), declared.commands(), declared.results(), Evaluator.KIND, version);
         return options.machineInDirectory(type, context -> {
             EffectStore<W, V> store = provider.open(context);
             context.closeIfFactoryFails(store);

@@ -62,7 +62,10 @@ final class Counters {
 
     Handlers<Map<String, Long>, Map<String, Long>> handlers(Service service, MapStore.Declared store) {
         return service.transactional(store)
-                .onCommand(Run.class, (counters, run, context) -> String.valueOf(scripts.get(run.script()).run(counters, context)))
+                .onCommand(
+                        Run.class,
+                        (counters, run, context) ->
+                                String.valueOf(scripts.get(run.script()).run(counters, context)))
                 .onQuery(All.class, (counters, all) -> counters);
     }
 }

@@ -68,7 +68,9 @@ final class TransactionalClusterTest {
             long id = Long.parseLong(Counters.SERVICE.of(cluster.newClient()).submit(random));
             cluster.restart(cluster.member(2));
 
-            assertThat(cluster.members()).map(member -> on(member).read(new All())).containsOnly(Map.of("id", id));
+            assertThat(cluster.members())
+                    .map(member -> on(member).read(new All()))
+                    .containsOnly(Map.of("id", id));
             assertThat(runs).hasValue(2);
         }
     }
@@ -105,7 +107,8 @@ final class TransactionalClusterTest {
             counters.put("undone", 1L);
             return new LinkedBlockingQueue<>().take();
         });
-        try (TestCluster cluster = TestCluster.start(1, options(app.handlers().handlerTimeout(Duration.ofMillis(20))))) {
+        try (TestCluster cluster =
+                TestCluster.start(1, options(app.handlers().handlerTimeout(Duration.ofMillis(20))))) {
             assertThatThrownBy(() -> on(cluster.member(0)).submit(blocked))
                     .isInstanceOf(CommandRejectedException.class)
                     .hasMessageContainingAll("timeout of 20 ms", "handlerTimeout");
@@ -121,7 +124,8 @@ final class TransactionalClusterTest {
             assertThatThrownBy(() -> on(cluster.member(0)).submit(large))
                     .isInstanceOf(CommandRejectedException.class)
                     .hasMessageContainingAll("4096", "maxEntryBytes");
-            assertThat(on(cluster.restart(cluster.member(0), options)).submit(large)).isEqualTo("1");
+            assertThat(on(cluster.restart(cluster.member(0), options)).submit(large))
+                    .isEqualTo("1");
         }
     }
 
@@ -136,7 +140,8 @@ final class TransactionalClusterTest {
             PandoClient client = cluster.newClient();
             ServiceClient newer = Counters.SERVICE.command("new", Unknown.class).of(client);
             for (String kind : List.of("", "service", Evaluator.KIND)) {
-                Machine<byte[], byte[]> raw = client.machine(new MachineType<>("counters", Codec.bytes(), Codec.bytes(), kind));
+                Machine<byte[], byte[]> raw =
+                        client.machine(new MachineType<>("counters", Codec.bytes(), Codec.bytes(), kind));
                 assertThatThrownBy(() -> raw.submit(forged)).isInstanceOf(NotDoneException.class);
             }
             assertThatThrownBy(() -> newer.submit(new Unknown()))
@@ -232,7 +237,8 @@ final class TransactionalClusterTest {
             cluster.newClient().backup(out);
         }
         for (long advance : List.of(0L, 100L)) {
-            try (Member restored = options.dataDir(dir.resolve("at" + advance)).restore("127.0.0.1:0", backup, advance)) {
+            try (Member restored =
+                    options.dataDir(dir.resolve("at" + advance)).restore("127.0.0.1:0", backup, advance)) {
                 assertThat(on(restored).submit(increment)).isEqualTo("3");
                 assertThat(on(restored).withKey("k").submit(increment)).isEqualTo("2");
             }

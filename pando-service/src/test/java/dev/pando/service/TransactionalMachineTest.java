@@ -62,7 +62,13 @@ final class TransactionalMachineTest {
     private String apply(byte[] effect) {
         try {
             String json = ((Outcome.Stored) machine.applyEffect(leader, ByteBuffer.wrap(effect))).json();
-            return json.isEmpty() ? "" : Counters.SERVICE.type().results().decode(json.getBytes(UTF_8)).toString();
+            return json.isEmpty()
+                    ? ""
+                    : Counters.SERVICE
+                            .type()
+                            .results()
+                            .decode(json.getBytes(UTF_8))
+                            .toString();
         } catch (CommandRejectedException e) {
             return e.getMessage();
         } finally {
@@ -107,7 +113,8 @@ final class TransactionalMachineTest {
 
     @Test
     void indexSaysThatItIsUnknown() {
-        assertThat(run(app.command((counters, context) -> context.index())).get(0)).contains("before its command has a log index");
+        assertThat(run(app.command((counters, context) -> context.index())).get(0))
+                .contains("before its command has a log index");
     }
 
     @Test
@@ -211,7 +218,8 @@ final class TransactionalMachineTest {
     void dueDeadlinePrecedesTheNextCommandOfItsBatch() {
         useDeadlines();
         leader.timeMs = 5;
-        assertThat(run(app.increment("divisor"), app.increment("due"), app.increment("a"))).containsExactly("1", "1", "", "101");
+        assertThat(run(app.increment("divisor"), app.increment("due"), app.increment("a")))
+                .containsExactly("1", "1", "", "101");
         assertThat(dueMs).isEqualTo(StateMachine.NO_DEADLINE);
     }
 
@@ -257,7 +265,9 @@ final class TransactionalMachineTest {
     @Test
     void commandOfALaterVersionIsNotRun() {
         machine = open(app.handlers(Counters.SERVICE.since(1, Run.class), new MapStore.Declared(migrations)));
-        assertThatThrownBy(() -> run(app.increment("a"))).isInstanceOf(NotDoneException.class).hasMessageContaining("needs version 1");
+        assertThatThrownBy(() -> run(app.increment("a")))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("needs version 1");
     }
 
     @Test

@@ -71,13 +71,19 @@ final class AppendAdmission implements EvaluationQueue.Admission {
     private long waitingBytes;
 
     AppendAdmission(
-            NodeContext node, SessionTable appliedSessions, CommandValidator validator, SeedWriteGate seedGate, @Nullable EffectSource effects) {
+            NodeContext node,
+            SessionTable appliedSessions,
+            CommandValidator validator,
+            SeedWriteGate seedGate,
+            @Nullable EffectSource effects) {
         this.node = node;
         this.closer = new SessionCloser(node);
         this.appliedSessions = appliedSessions;
         this.validator = validator;
         this.seedGate = seedGate;
-        this.evaluations = effects == null || validator.evaluated().isEmpty() ? null : new EvaluationQueue(node, this, validator.evaluated(), effects);
+        this.evaluations = effects == null || validator.evaluated().isEmpty()
+                ? null
+                : new EvaluationQueue(node, this, validator.evaluated(), effects);
     }
 
     void propose(AppendRequest request) {

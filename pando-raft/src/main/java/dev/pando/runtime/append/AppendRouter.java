@@ -122,7 +122,8 @@ public final class AppendRouter {
         Runnable onAppended = () -> awaitedIndexes.put(sender, node.core().lastIndex());
         MemberId owner = append.forwarded() ? null : sender;
         inNextBatch(append, () -> {
-            admission.propose(new AppendRequest(append, owner, rejection -> node.respond(connection, rejection), onAppended));
+            admission.propose(
+                    new AppendRequest(append, owner, rejection -> node.respond(connection, rejection), onAppended));
             onAppended.run();
         });
     }

@@ -52,7 +52,8 @@ final class SessionLines {
     }
 
     void add(AppendRequest request) {
-        lines.computeIfAbsent(request.append().session(), session -> new ArrayDeque<>(2)).add(request);
+        lines.computeIfAbsent(request.append().session(), session -> new ArrayDeque<>(2))
+                .add(request);
         setBytes(bytes + LoopHandlers.weight(request.append()));
     }
 

@@ -245,8 +245,8 @@ public final class NodeComponents {
         pressure = snapshotter == null ? null : new PressureCompaction(node, resources, compactor, snapshotter);
         compactions = new CompactionRequests(node, resources, compactor, retention, snapshotter);
         EffectSource effects = machines == null ? null : machines.evaluator();
-        appends =
-                new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines, effects, this::syncNanos);
+        appends = new AppendRouter(
+                node, sessions, memberSession, validator, seedGate, peers, machines, effects, this::syncNanos);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator, appends::evaluationDueMs);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
         sessionCleanup = new SessionCleanup(node, sessions, machines);

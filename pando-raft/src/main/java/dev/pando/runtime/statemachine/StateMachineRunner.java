@@ -149,7 +149,14 @@ public final class StateMachineRunner
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots, batchLimit);
-        this.evaluator = new BatchEvaluator(node, resources, machines, halts, indexWaiters, monitor.failures(), () -> progressed(Objects.requireNonNull(machines.state())));
+        this.evaluator = new BatchEvaluator(
+                node,
+                resources,
+                machines,
+                halts,
+                indexWaiters,
+                monitor.failures(),
+                () -> progressed(Objects.requireNonNull(machines.state())));
         this.dispatcher = new EntryDispatcher(
                 loop,
                 resources.store(),

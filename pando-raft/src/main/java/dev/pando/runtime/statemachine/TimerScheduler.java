@@ -33,7 +33,8 @@ public final class TimerScheduler {
 
     private long timerTerm;
 
-    public TimerScheduler(NodeContext node, StateMachineRunner runner, CommandValidator validator, LongSupplier evaluationDueMs) {
+    public TimerScheduler(
+            NodeContext node, StateMachineRunner runner, CommandValidator validator, LongSupplier evaluationDueMs) {
         this.evaluationDueMs = evaluationDueMs;
         this.node = node;
         this.runner = runner;

@@ -121,7 +121,8 @@ public final class BatchEvaluator implements EffectSource {
 
     private void evaluateNow(EvaluationBatch batch) {
         Map<Integer, Part> parts = new TreeMap<>();
-        batch.machines.forEach((id, basis) -> parts.put(id, new Part(batch, Objects.requireNonNull(machines.get(id)), basis)));
+        batch.machines.forEach(
+                (id, basis) -> parts.put(id, new Part(batch, Objects.requireNonNull(machines.get(id)), basis)));
         resultBytes = 0;
         parts.values().forEach(Part::begin);
         evaluateCommands(batch, parts);
@@ -172,7 +173,8 @@ public final class BatchEvaluator implements EffectSource {
         void evaluate(Command command) {
             call(evaluator -> {
                 try {
-                    byte[] effect = evaluator.evaluate(command.payload(), command.append().session());
+                    byte[] effect = evaluator.evaluate(
+                            command.payload(), command.append().session());
                     add(command, machine.id(), effect);
                 } catch (NotDoneException e) {
                     byte[] rejection = OperatorEntries.rejection(Failures.messageOf(e), basis.maxEffectBytes());
