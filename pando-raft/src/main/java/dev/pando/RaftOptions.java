@@ -216,9 +216,21 @@ public final class RaftOptions {
      * @since 0.4
      */
     public Backup importDatabases(Map<? extends MachineType<?, ?>, Path> databases, Path backup) throws IOException {
+        return importDatabases(databases, backup, 0);
+    }
+
+    /**
+     * Like {@link #importDatabases(Map, Path)}, for databases from another cluster. Their deadlines and request keys
+     * refer to that cluster's {@linkplain Entry#timeMs replicated time}, so the new cluster must continue from there.
+     *
+     * @param timeMs the replicated time at which the new cluster starts, from 0 to 10<sup>15</sup>
+     * @since 0.6
+     */
+    public Backup importDatabases(Map<? extends MachineType<?, ?>, Path> databases, Path backup, long timeMs)
+            throws IOException {
         Objects.requireNonNull(databases, "databases");
         Objects.requireNonNull(backup, "backup");
-        return new DatabaseImport(this, databases).writeTo(backup);
+        return new DatabaseImport(this, databases).writeTo(backup, timeMs);
     }
 
     /**

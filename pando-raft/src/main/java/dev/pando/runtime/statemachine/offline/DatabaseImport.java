@@ -58,6 +58,8 @@ public final class DatabaseImport {
     /** A snapshot needs a configuration. The restore replaces this member, whose address is never valid. */
     private static final String NO_ADDRESS = "import.invalid:1";
 
+    private static final long MAX_TIME_MS = 1_000_000_000_000_000L;
+
     private final RaftOptions options;
     private final SecureRandom random = new SecureRandom();
     private final ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
@@ -97,8 +99,11 @@ public final class DatabaseImport {
                         "Register state " + type + " with machineInDirectory() before you import its database."));
     }
 
-    public Backup writeTo(Path backup) throws IOException {
-        SnapshotPoint point = firstPoint();
+    public Backup writeTo(Path backup, long timeMs) throws IOException {
+        if (timeMs < 0 || timeMs > MAX_TIME_MS) {
+            throw new IllegalArgumentException("timeMs must be from 0 to " + MAX_TIME_MS + ", but is " + timeMs + ".");
+        }
+        SnapshotPoint point = firstPoint(timeMs);
         List<Path> databases = sources.stream().map(Source::directory).toList();
         try (ImportFiles files = new ImportFiles(backup, databases);
                 FileSnapshotStore store = FileSnapshotStore.find(
@@ -112,7 +117,7 @@ public final class DatabaseImport {
     }
 
     /** Returns the position of a snapshot that covers one made-up entry, the cluster's first configuration. */
-    private SnapshotPoint firstPoint() {
+    private SnapshotPoint firstPoint(long timeMs) {
         Server placeholder = new Server(new MemberId(random.nextLong(), random.nextLong()), NO_ADDRESS);
         List<CatalogEntry> catalog = options.machines().stream()
                 .map(spec -> catalogEntry(spec.type()))
@@ -121,7 +126,6 @@ public final class DatabaseImport {
                 Configuration.of(placeholder).atLevel(level).withMachines(catalog);
         long index = 1;
         long term = 1;
-        long timeMs = 0;
         return new SnapshotPoint(index, term, timeMs, new StoredLog.ConfigurationAt(index, configuration), List.of());
     }
 
