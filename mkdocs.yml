@@ -22,6 +22,7 @@ nav:
       - guide/log.md
       - guide/recipes.md
       - guide/sqlite.md
+      - guide/sqlite-on-store.md
       - guide/spring-boot.md
       - guide/coming-from.md
   - Advanced:
@@ -63,6 +64,7 @@ nav:
       - reference/halts.md
       - reference/divergence.md
       - reference/stores.md
+      - reference/migrations.md
       - reference/recipes.md
       - reference/storage-format.md
       - reference/wire-format.md

@@ -3,6 +3,7 @@ module dev.pando.sqlite {
     requires static transitive org.jspecify;
     requires transitive dev.pando.service;
     requires transitive java.sql;
+    requires org.slf4j;
     requires org.xerial.sqlitejdbc;
 
     exports dev.pando.sqlite;

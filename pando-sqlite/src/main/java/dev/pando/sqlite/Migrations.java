@@ -1,20 +1,16 @@
 package dev.pando.sqlite;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.zip.CRC32;
 
 /**
  * Runs a database's migrations, and records them in the table {@code pando_migrations}. That table also has a row for
@@ -25,10 +21,10 @@ final class Migrations {
     private static final int NO_SCHEMA = -1;
 
     /** The checksum of a version without a migration. */
-    private static final long NO_STEP = 0;
+    static final long NO_STEP = 0;
 
     /** The checksum of a migration in Java. The current edition subtracts its {@link SqlChecksum} in the table. */
-    private static final long CODE = -1;
+    static final long CODE = -1;
 
     private static final String VIOLATIONS = "SELECT count(*) FROM pragma_foreign_key_check";
 
@@ -50,29 +46,19 @@ final class Migrations {
     private final RandomGenerator previewRandom = new SplittableRandom(0);
 
     record Step(Sqlite.Migration code, long checksum) {
-        /** The checksum ignores comments, white space and the case of words. */
-        static Step ofScript(int version, String sql) {
-            CRC32 checksum = new CRC32();
-            for (List<String> statement : SqlText.statements(Objects.requireNonNull(sql, "sql"))) {
-                String objection = isRedundant(statement) ? null : SqlRules.MIGRATION.objectionTo(statement);
+        static Step of(int version, DeclaredMigration migration) {
+            if (!(migration.code() instanceof Script script)) {
+                return new Step(migration.code(), CODE);
+            }
+            for (List<String> statement : SqlText.statements(script.sql)) {
+                String objection = Script.isRedundant(statement) ? null : SqlRules.MIGRATION.objectionTo(statement);
                 if (objection != null) {
                     throw new IllegalArgumentException(
                             nameOf(version) + " must follow the rules for a handler. " + objection);
                 }
-                checksum.update(String.join(" ", statement).getBytes(UTF_8));
             }
-            String script = SqlText.without(sql, Step::isRedundant);
-            return new Step(connection -> runScript(connection, script), checksum.getValue() + 1);
-        }
-
-        /** Schema tools put a script into a transaction, as Pando does anyway. */
-        private static boolean isRedundant(List<String> statement) {
-            Control control = Control.of(statement);
-            return Control.isPlain(statement) && (control == Control.BEGIN || control == Control.COMMIT);
-        }
-
-        static Step ofCode(Sqlite.Migration code) {
-            return new Step(code, CODE);
+            String sql = SqlText.without(script.sql, Script::isRedundant);
+            return new Step(connection -> runScript(connection, sql), script.checksum);
         }
 
         private static void runScript(Connection connection, String sql) throws SQLException {
@@ -116,7 +102,7 @@ final class Migrations {
         });
     }
 
-    private static String nameOf(int version) {
+    static String nameOf(int version) {
         return version == 0 ? "The schema" : "Migration " + version;
     }
 
@@ -187,7 +173,7 @@ final class Migrations {
     }
 
     private void record(int reached, long recorded) {
-        writer.link.run("INSERT INTO pando_migrations VALUES (?, ?)", reached, recorded);
+        writer.link.run("INSERT INTO pando_migrations (version, checksum) VALUES (?, ?)", reached, recorded);
         advanceTo(reached, recorded);
     }
 

@@ -3,23 +3,27 @@ package dev.pando.sqlite;
 import dev.pando.MachineContext;
 import dev.pando.service.Service;
 import dev.pando.service.Store;
+import dev.pando.service.TransactionalStore;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a service's state in an embedded SQLite database, and declares its schema. Immutable.
  *
  * <pre>{@code
- * Sqlite database = Sqlite.schema("CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT NOT NULL)")
- *         .migration(1, "ALTER TABLE notes ADD COLUMN author TEXT");
- * Handlers<Connection, Connection> handlers = service.version(1).onStore(database);
+ * Sqlite database = Sqlite.migrations("db/migration");
+ * Handlers<Connection, Connection> handlers = service.transactional(database);
  * }</pre>
  *
  * <p>Each handler receives a {@link Connection} in a transaction that Pando begins and ends. The connection and its
@@ -28,9 +32,15 @@ import java.util.function.Function;
  * @apiNote Application API.
  * @since 0.5
  */
-public final class Sqlite implements Function<MachineContext, Store<Connection, Connection>> {
-    /** By version. The schema has version 0. */
-    private final NavigableMap<Integer, Migrations.Step> steps;
+public final class Sqlite implements TransactionalStore<Connection, Connection>, Function<MachineContext, Store<Connection, Connection>> {
+    /** The migrations with a stated version. The schema has version 0. */
+    private final NavigableMap<Integer, DeclaredMigration> numbered;
+
+    /** The migrations from a folder, in order. */
+    private final List<DeclaredMigration> files;
+
+    /** The argument of {@link #importedAt}; null if it was not called. */
+    private final @Nullable String lastImported;
 
     /** A migration in Java, which follows the rules for the handler of a command. */
     @FunctionalInterface
@@ -38,8 +48,10 @@ public final class Sqlite implements Function<MachineContext, Store<Connection, 
         void run(Connection connection) throws Exception;
     }
 
-    private Sqlite(NavigableMap<Integer, Migrations.Step> steps) {
-        this.steps = steps;
+    private Sqlite(NavigableMap<Integer, DeclaredMigration> numbered, List<DeclaredMigration> files, @Nullable String lastImported) {
+        this.numbered = numbered;
+        this.files = files;
+        this.lastImported = lastImported;
     }
 
     /**
@@ -47,35 +59,63 @@ public final class Sqlite implements Function<MachineContext, Store<Connection, 
      *
      * @param sql statements that are separated by semicolons. They do not run on an imported database, but must
      *     describe it
-     * @throws IllegalArgumentException if a command would not be allowed to run one of the statements
+     * @throws IllegalArgumentException if the script rolls back, or attaches a database
      */
     public static Sqlite schema(String sql) {
-        return new Sqlite(new TreeMap<>(Map.of(0, Migrations.Step.ofScript(0, sql))));
+        return new Sqlite(new TreeMap<>(Map.of(0, new DeclaredMigration("", new Script(sql)))), List.of(), null);
     }
 
     /**
-     * Adds statements that every member runs in one transaction, at the first log entry after a {@linkplain
-     * Service#version version} has become active. If they fail there, the service halts until a release corrects them.
+     * Declares the numbered {@code .sql} files in a folder on the class path as the migrations of a transactional
+     * service. The files run in the order of their numbers. The first has version 1, the second version 2, and so on,
+     * except that they leave out any version that you pass to {@link #migration(int, Migration)}.
      *
-     * @throws IllegalArgumentException unless the version is higher than that of the previous migration
+     * @param folder such as {@code db/migration}, in the layout of Flyway, Prisma, Drizzle or a similar tool
+     * @throws IllegalArgumentException if the folder has no migration, or a file whose place or content is unclear
+     * @since 0.6
+     */
+    public static Sqlite migrations(String folder) {
+        Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass();
+        MigrationFolder found = new MigrationFolder(folder, ClassPathFolder.read(folder, caller));
+        return new Sqlite(new TreeMap<>(), found.migrations(), null);
+    }
+
+    /**
+     * Adds statements that run in one transaction, once all members have a {@linkplain Service#version version}. If they
+     * fail, a transactional service continues without them. Any other service halts until a release corrects them.
+     *
+     * @throws IllegalArgumentException unless the version is higher than that of the previous call
      */
     public Sqlite migration(int version, String sql) {
-        return with(version, Migrations.Step.ofScript(version, sql));
+        return migration(version, new Script(sql));
     }
 
-    /** Like {@link #migration(int, String)}. A member also runs the code on an empty database, to check it. */
+    /** Like {@link #migration(int, String)}. A member may also run the code on an empty scratch database. */
     public Sqlite migration(int version, Migration code) {
-        return with(version, Migrations.Step.ofCode(Objects.requireNonNull(code, "code")));
-    }
-
-    private Sqlite with(int version, Migrations.Step step) {
-        if (version <= steps.lastKey()) {
-            throw new IllegalArgumentException("Migration " + version + " cannot follow version " + steps.lastKey()
+        int previous = numbered.isEmpty() ? 0 : numbered.lastKey();
+        if (version <= previous) {
+            throw new IllegalArgumentException("Migration " + version + " cannot follow version " + previous
                     + ". Number the migrations in ascending order, from 1.");
         }
-        NavigableMap<Integer, Migrations.Step> more = new TreeMap<>(steps);
-        more.put(version, step);
-        return new Sqlite(more);
+        int nextFree = files.size() + numbered.size() + 1;
+        if (!files.isEmpty() && version > nextFree) {
+            throw new IllegalArgumentException("Migration " + version + " leaves a gap, into which the folder's next file"
+                    + " would fall. The files count from 1, so give it version " + nextFree + ".");
+        }
+        NavigableMap<Integer, DeclaredMigration> more = new TreeMap<>(numbered);
+        more.put(version, new DeclaredMigration("", Objects.requireNonNull(code, "code")));
+        return new Sqlite(more, files, lastImported);
+    }
+
+    /**
+     * Names the last migration that an {@linkplain dev.pando.RaftOptions#importDatabases imported} database already has,
+     * so that a transactional service runs only the later ones. An empty database still receives all migrations.
+     *
+     * @param migration its path within the folder, such as {@code V7__orders.sql}, or its version if it has no file
+     * @since 0.6
+     */
+    public Sqlite importedAt(String migration) {
+        return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"));
     }
 
     /** Returns the version up to which a handler's database is migrated. Commands and queries may call it. */
@@ -89,6 +129,43 @@ public final class Sqlite implements Function<MachineContext, Store<Connection, 
     /** Opens the file {@code data.db} in a member's directory. {@link Service#onStore} calls this method. */
     @Override
     public Store<Connection, Connection> apply(MachineContext context) {
+        if (!files.isEmpty() || lastImported != null) {
+            throw new IllegalArgumentException("Sqlite.migrations() and importedAt() need Service.transactional(). With"
+                    + " onStore(), use Sqlite.schema() and migration().");
+        }
+        NavigableMap<Integer, Migrations.Step> steps = new TreeMap<>();
+        numbered.forEach((version, migration) -> steps.put(version, Migrations.Step.of(version, migration)));
         return SqliteStore.open(context, steps);
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @since 0.6
+     */
+    @Override
+    public Object provider() {
+        NavigableMap<Integer, DeclaredMigration> all = new TreeMap<>(numbered);
+        int version = 1;
+        for (DeclaredMigration file : files) {
+            while (all.containsKey(version)) {
+                version++;
+            }
+            all.put(version, file);
+        }
+        return new RecordedStore.Provider(all, importedVersion(all));
+    }
+
+    private OptionalInt importedVersion(NavigableMap<Integer, DeclaredMigration> all) {
+        if (lastImported == null) {
+            return OptionalInt.empty();
+        }
+        Map<String, Integer> versions = new LinkedHashMap<>();
+        all.forEach((version, migration) -> versions.put(migration.file().isEmpty() ? version.toString() : migration.file(), version));
+        Integer version = versions.get(lastImported);
+        if (version == null) {
+            throw new IllegalArgumentException("importedAt() names " + lastImported + ", but the migrations are " + versions.keySet() + ".");
+        }
+        return OptionalInt.of(version);
     }
 }

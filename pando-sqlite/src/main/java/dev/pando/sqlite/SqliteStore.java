@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SqliteStore implements Store<Connection, Connection> {
     static final String FILE = "data.db";
-    private static final String PREVIEW_FILE = "preview.db";
+    static final String PREVIEW_FILE = "preview.db";
 
     private final Database database;
     private @Nullable Database preview;
@@ -52,18 +52,23 @@ final class SqliteStore implements Store<Connection, Connection> {
         return store;
     }
 
-    private static void requireColumnsOf(Database declared, Database imported) {
+    static List<String> missingColumns(Link declared, Link imported) {
         String sql = "SELECT lower(t.name || '.' || c.name) FROM sqlite_schema t, pragma_table_xinfo(t.name) c"
                 + " WHERE t.type = 'table'";
-        List<String> missing = new ArrayList<>(declared.writer.link.query(sql, row -> row.getString(1)));
-        missing.removeAll(imported.writer.link.query(sql, row -> row.getString(1)));
+        List<String> missing = new ArrayList<>(declared.query(sql, row -> row.getString(1)));
+        missing.removeAll(imported.query(sql, row -> row.getString(1)));
+        return missing;
+    }
+
+    private static void requireColumnsOf(Database declared, Database imported) {
+        List<String> missing = missingColumns(declared.writer.link, imported.writer.link);
         if (!missing.isEmpty()) {
             throw new IllegalArgumentException("The database lacks the columns " + missing + ". Let Sqlite.schema()"
                     + " describe it as it is, and add the rest in a migration.");
         }
     }
 
-    private static void requireOwnFiles(MachineContext context) {
+    static void requireOwnFiles(MachineContext context) {
         String[] names = Objects.requireNonNullElse(context.directory().toFile().list(), new String[0]);
         if (names.length > 0 && !List.of(names).contains(FILE)) {
             throw new IllegalArgumentException("The directory has no " + FILE + ". Give the database that name.");

@@ -1,0 +1,122 @@
+package dev.pando.sqlite;
+
+import dev.pando.MachineContext;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A scratch database on which a member tries the migrations. It finds invalid SQL at the start, and serves the queries
+ * that reach a new cluster before its first migrations. Runs on the state machine thread.
+ */
+final class Preview implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Preview.class);
+    private static final Pattern SYNTAX_ERROR = Pattern.compile("syntax error|unrecognized token|incomplete input");
+
+    private final RecordedDatabase database;
+    private final MigrationHistory history;
+    private final NavigableMap<Integer, DeclaredMigration> remaining;
+    private final RandomGenerator random = new SplittableRandom(0);
+
+    /** Why the first remaining migration has failed; null if it has not. */
+    private @Nullable Throwable failure;
+
+    Preview(MachineContext context, NavigableMap<Integer, DeclaredMigration> declared) {
+        database = new RecordedDatabase(context, SqliteStore.PREVIEW_FILE);
+        history = new MigrationHistory(database.link);
+        remaining = new TreeMap<>(declared);
+    }
+
+    /** Throws if an imported database lacks a column that the scripts up to its version create. */
+    void requireColumnsIn(Link imported, int version) {
+        runWhile(next -> next.getKey() <= version && next.getValue().code() instanceof Script);
+        List<String> missing = SqliteStore.missingColumns(database.link, imported);
+        if (history.last() == version && !missing.isEmpty()) {
+            throw new IllegalArgumentException("The database lacks the columns " + missing + ", so it is not at version "
+                    + version + ". Name the last migration that it has in Sqlite.importedAt().");
+        }
+    }
+
+    /**
+     * Throws if a pending script is certain to fail. Other failures prove nothing: the real database may have rows and
+     * tables from commands or an import, or the log may show that the script was applied long ago.
+     *
+     * @param beginsEmpty whether the first migration runs on an empty database
+     */
+    void checkScriptsAfter(int appliedVersion, boolean beginsEmpty) {
+        runWhile(next -> next.getValue().code() instanceof Script);
+        remaining.tailMap(appliedVersion, false).forEach(this::checkSyntax);
+        if (failure == null || remaining.firstKey() <= appliedVersion) {
+            return;
+        }
+        String name = remaining.firstEntry().getValue().describe(remaining.firstKey());
+        boolean isFirst = beginsEmpty && history.last() < 0;
+        if (isFirst || isSyntaxError(failure)) {
+            throw invalid(name, failure);
+        }
+        LOG.warn("{} fails on an empty database, and may fail on the real one: {}", name, failure.getMessage());
+    }
+
+    private void checkSyntax(int version, DeclaredMigration migration) {
+        if (!(migration.code() instanceof Script script)) {
+            return;
+        }
+        try (Link scratch = database.link.links.openInMemory()) { // a pragma may take effect when it is compiled
+            for (String statement : script.statements()) {
+                try {
+                    scratch.connection.prepareStatement(statement).close();
+                } catch (SQLException e) {
+                    if (isSyntaxError(e)) {
+                        throw invalid(migration.describe(version), Script.located(e, statement));
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean isSyntaxError(Throwable error) {
+        return SYNTAX_ERROR.matcher(String.valueOf(error.getMessage())).find();
+    }
+
+    private static IllegalStateException invalid(String name, Throwable cause) {
+        return new IllegalStateException(name + " is invalid: " + cause.getMessage() + ". Correct it, and start again.", cause);
+    }
+
+    /** Returns the database with all migrations that succeed. Only this method runs migrations in Java. */
+    RecordedDatabase migrated() {
+        runWhile(next -> true);
+        return database;
+    }
+
+    private void runWhile(Predicate<Map.Entry<Integer, DeclaredMigration>> isWanted) {
+        while (failure == null && !remaining.isEmpty() && isWanted.test(remaining.firstEntry())) {
+            int version = remaining.firstKey();
+            MigrationRun run = new MigrationRun(database, System.currentTimeMillis(), random, () -> false);
+            MigrationEffect effect;
+            try {
+                effect = run.evaluate(version, remaining.firstEntry().getValue(), version);
+            } catch (Exception | Error e) {
+                failure = e;
+                database.rollBack(); // throws if the disk has failed
+                return;
+            }
+            effect.applyTo(database);
+            history.add(effect.row(), /* hasSuccessor= */ false);
+            remaining.remove(version);
+        }
+    }
+
+    @Override
+    public void close() {
+        database.close();
+    }
+}

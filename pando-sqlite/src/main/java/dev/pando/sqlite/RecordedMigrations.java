@@ -1,0 +1,133 @@
+package dev.pando.sqlite;
+
+import dev.pando.MachineContext;
+import dev.pando.service.store.Attempt;
+import java.sql.SQLException;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/** Evaluates and applies the migrations of a transactional service. Runs on the state machine thread. */
+final class RecordedMigrations implements AutoCloseable {
+    private final RecordedDatabase database;
+    private final NavigableMap<Integer, DeclaredMigration> declared;
+    private final MigrationHistory history;
+    private final MigrationChunks chunks;
+
+    /** Null once no query can need it. */
+    private @Nullable Preview preview;
+
+    /** Whether a query has used the preview, and so may still be running on it. */
+    private boolean isPreviewRead;
+
+    private OptionalInt next;
+
+    RecordedMigrations(MachineContext context, RecordedDatabase database, NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt) {
+        this.database = database;
+        this.declared = declared;
+        boolean isImported = !MigrationHistory.existsIn(database.link) && MigrationHistory.hasApplicationTables(database.link);
+        history = new MigrationHistory(database.link);
+        chunks = new MigrationChunks(database.link);
+        if (isImported || history.isInitializing() || history.last() < declared.lastKey()) {
+            Preview scratch = new Preview(context, declared);
+            if (isImported) {
+                adoptImport(importedAt, scratch);
+            }
+            scratch.checkScriptsAfter(history.last(), /* beginsEmpty= */ importedAt.isEmpty());
+            preview = scratch;
+        }
+        next = history.firstMissing(declared);
+        closeUnneededPreview();
+    }
+
+    /** Records which migrations an imported database has. A service that ran with {@code onStore} has its own record. */
+    private void adoptImport(OptionalInt importedAt, Preview scratch) {
+        boolean isFolder = !declared.containsKey(0);
+        if (isFolder && importedAt.isEmpty()) {
+            throw new IllegalArgumentException("Name the last migration that the database has, as in"
+                    + " Sqlite.migrations(...).importedAt(\"" + declared.lastEntry().getValue().file() + "\").");
+        }
+        if (isFolder || history.last() < 0) {
+            int version = importedAt.orElse(0);
+            scratch.requireColumnsIn(database.link, version);
+            history.replaceWith(declared.headMap(version, true));
+        }
+    }
+
+    int migratedVersion() {
+        return Math.max(0, history.last());
+    }
+
+    OptionalInt next() {
+        return next;
+    }
+
+    /** Returns the next chunk of the next migration. */
+    byte[] evaluate(Attempt attempt, int targetVersion) {
+        if (!chunks.isPartlySent()) {
+            chunks.startSending(evaluateWhole(attempt, targetVersion).encode());
+        }
+        byte[] chunk = chunks.next();
+        attempt.checkLimits(chunk.length);
+        return chunk;
+    }
+
+    private MigrationEffect evaluateWhole(Attempt attempt, int targetVersion) {
+        int version = next.orElseThrow();
+        DeclaredMigration migration = Objects.requireNonNull(declared.get(version));
+        if (version <= history.last()) {
+            throw new IllegalStateException(migration.describe(version) + " is out of order: the database is at version "
+                    + history.last() + ", and has " + history.describe(version) + " as version " + version
+                    + ". Keep each applied migration in its place, and add new ones at the end.");
+        }
+        int lastDue = Objects.requireNonNullElse(declared.floorKey(targetVersion), version);
+        try {
+            return new MigrationRun(database, attempt.dateMs(), attempt.random(), attempt::isCancelled).evaluate(version, migration, lastDue);
+        } catch (Exception e) {
+            String reason = e instanceof SQLException ? e.getMessage() : e.toString();
+            throw new IllegalStateException(migration.describe(version) + ": " + reason, e);
+        }
+    }
+
+    void apply(byte[] chunk) {
+        Optional<byte[]> whole = chunks.apply(chunk);
+        if (whole.isEmpty()) {
+            return;
+        }
+        MigrationEffect effect = MigrationEffect.decode(whole.get());
+        effect.applyTo(database);
+        history.add(effect.row(), effect.row().version() < effect.targetVersion());
+        next = history.firstMissing(declared);
+        closeUnneededPreview();
+    }
+
+    /** Notes that a handler has changed the database. Queries must see that, even if a first migration has failed. */
+    void dataChanged() {
+        chunks.stopSending();
+        history.endInitializing();
+    }
+
+    RecordedDatabase readable() {
+        if (!history.isInitializing()) {
+            return database;
+        }
+        isPreviewRead = true;
+        return Objects.requireNonNull(preview).migrated();
+    }
+
+    private void closeUnneededPreview() {
+        if (!history.isInitializing() && !isPreviewRead) {
+            close();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (preview != null) {
+            preview.close();
+            preview = null;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.pando.sqlite;
+
+import dev.pando.ConcurrentQueryable;
+import dev.pando.MachineContext;
+import dev.pando.service.store.Attempt;
+import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.Records;
+import dev.pando.service.store.StoreProvider;
+import dev.pando.sqlite.internal.changes.Changes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.NavigableMap;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** The store of one transactional service on one member. Runs on the state machine thread. */
+final class RecordedStore implements EffectStore<Connection, Connection> {
+    private final RecordedDatabase database;
+    private final RecordedMigrations migrations;
+
+    record Provider(NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt) implements StoreProvider<Connection, Connection> {
+        @Override
+        public int lastMigration() {
+            return declared.lastKey();
+        }
+
+        @Override
+        public RecordedStore open(MachineContext context) {
+            SqliteStore.requireOwnFiles(context);
+            RecordedDatabase database = new RecordedDatabase(context, SqliteStore.FILE);
+            return new RecordedStore(database, new RecordedMigrations(context, database, declared, importedAt));
+        }
+    }
+
+    private RecordedStore(RecordedDatabase database, RecordedMigrations migrations) {
+        this.database = database;
+        this.migrations = migrations;
+    }
+
+    @Override
+    public byte[] evaluate(Attempt attempt, Update<Connection> handler) throws Exception {
+        return database.evaluate(attempt, handler);
+    }
+
+    @Override
+    public <T> T inspect(Attempt attempt, Lookup<Connection, T> lookup) throws Exception {
+        return database.inspect(attempt, lookup);
+    }
+
+    @Override
+    public int migratedVersion() {
+        return migrations.migratedVersion();
+    }
+
+    @Override
+    public OptionalInt nextMigration() {
+        return migrations.next();
+    }
+
+    @Override
+    public byte[] evaluateMigration(Attempt attempt, int targetVersion) {
+        return migrations.evaluate(attempt, targetVersion);
+    }
+
+    @Override
+    public void rollBack() {
+        database.rollBack();
+    }
+
+    @Override
+    public void apply(byte[] changes, long dateMs) {
+        if (changes[0] == Changes.MIGRATION) {
+            migrations.apply(changes);
+        } else {
+            database.apply(changes, dateMs);
+            migrations.dataChanged();
+        }
+    }
+
+    @Override
+    public Records records() {
+        return database.records();
+    }
+
+    @Override
+    public void endBatch() {
+        database.endBatch();
+    }
+
+    @Override
+    public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<Connection, T> query) {
+        return migrations.readable().beginRead(query);
+    }
+
+    @Override
+    public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+        return database.checkpoint(empty);
+    }
+
+    @Override
+    public void close() {
+        try (database) {
+            migrations.close();
+        }
+    }
+}

@@ -1,0 +1,1 @@
+UPDATE t SET m = m + 1;
