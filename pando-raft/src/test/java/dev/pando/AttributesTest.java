@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The leader's attributes over real sockets. */
 @Tag("real-clock")
+@Tag("extended")
 final class AttributesTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final RaftOptions OPTIONS = TestOptions.realClock().ephemeral();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Ordinary mistakes fail one call, and the exception says what really happened. */
 @Tag("real-clock")
+@Tag("extended")
 final class CarelessUseTest {
     @TempDir
     Path dir;

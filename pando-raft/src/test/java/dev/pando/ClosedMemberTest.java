@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a member reports once it has stopped. */
 @Tag("real-clock")
+@Tag("extended")
 final class ClosedMemberTest {
     @TempDir
     Path dir;

@@ -124,6 +124,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aMistakeFailsOnlyItsCall() throws IOException {
         Host other = host("other");
         Host host = closedLater(options("a")
@@ -158,6 +159,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aHostAndAMemberRejectEachOthersDirectory() {
         options("member").start(LOOPBACK).close();
         host("host").close();
@@ -171,6 +173,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aReplicaThatLeftLosesItsFilesAndMayOnlyJoinAgain() throws IOException {
         Host a = host("a");
         Host b = host("b");
@@ -194,6 +197,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void onlyTheLastMemberDeletesAGroupWhoseNameIsThenFree() throws IOException {
         Host a = host("a");
         Host b = host("b");
@@ -214,6 +218,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aClosedMemberStaysStoppedUntilItIsResumed() {
         Host host = host("a");
         Member member = host.start("g");
@@ -229,6 +234,7 @@ final class HostTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot move a directory with open files")
+    @Tag("extended")
     void aReplicaWhoseFilesAreMissingIsReplacedAndNeverRecreated() throws IOException {
         base =
                 TestOptions
@@ -267,6 +273,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aCorruptLogIsRepairedFromTheOtherReplicas() throws IOException {
         Host a = host("a");
         Host b = host("b");
@@ -290,6 +297,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aHaltedStateMachineStopsNoOtherGroup() {
         Host host = host("a");
         Member halting = host.start("halting");
@@ -305,6 +313,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aGroupWhoseOptionsFailDoesNotKeepTheHostFromStarting() {
         Host first = host("a");
         first.start("good");
@@ -322,6 +331,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void anErrorInOneGroupsCodeStopsNeitherTheHostNorItsStart() {
         base = base.joinTimeout(Duration.ofHours(1)); // a start that misses the error hangs
         Host first = host("a");
@@ -378,6 +388,7 @@ final class HostTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot move a directory with open files")
+    @Tag("extended")
     void aHostStopsWhenItsDirectoryIsMoved() throws IOException {
         Host host = host("a");
         Member member = host.start("g");
@@ -392,6 +403,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void blockingOnASharedThreadIsRejected() {
         Host host = host("a");
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
@@ -414,6 +426,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void closingEndsAJoinThatIsInFlight() {
         Host stopped = host("a");
         stopped.start("g").close();
@@ -427,6 +440,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void anEphemeralHostLeavesItsGroupsWhenItCloses() {
         Host durable = host("a");
         Member member = durable.start("g");

@@ -126,6 +126,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void listenerFailsWhenItsMemberCloses() {
         Member member = seed();
         Listener entries = member.log().listen(1_000_000);
@@ -134,6 +135,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void aListenerOfAStoppedMemberEndsAtOnce() {
         Member member = seed();
         member.close();
@@ -143,6 +145,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void subscriberWithAShutDownExecutorBlocksNeitherAppendNorClose() {
         Member member = seed();
         ExecutorService executor = Executors.newSingleThreadExecutor();
@@ -191,6 +194,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void continuationsDoNotRunOnTheNodeThread() throws Exception {
         try (Member member = seed()) {
             Appended where = member.clusterStatus()
@@ -205,6 +209,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void anInterruptedConsumerLosesNothing() {
         try (Member member = seed();
                 Listener entries = member.log().listen(1)) {
@@ -217,6 +222,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void interruptedAppendFailsAndKeepsTheInterruptStatus() {
         try (Member member = seed()) {
             RaftOptions options =
@@ -237,6 +243,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void appendWithoutAQuorumTimesOutWithOutcomeUnknown() {
         try (Member seed = seed()) {
             Member second = TestOptions.realClock()
@@ -265,6 +272,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void closedMemberRejectsAppendsBarriersAndLeave() {
         Member member = seed();
         member.close();
@@ -283,6 +291,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void appendAboveThePendingLimitFailsIfAsyncAndTimesOutIfBlocking() {
         RaftOptions options = TestOptions.realClock()
                 .segmentBytes(256 << 10)
@@ -307,6 +316,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void unsentAppendReleasesItsBytesOnTimeoutOrCancellation() {
         RaftOptions options = TestOptions.realClock()
                 .segmentBytes(256 << 10)
@@ -331,6 +341,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void timeoutOfAnAppendNamesTheMissingVoter() {
         RaftOptions options = TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve("seed"));
         String missing = ports.address();
@@ -350,6 +361,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void barrierCoversAppendsMadeOnAnotherMember() {
         try (Member seed = seed();
                 Member second = TestOptions.realClock()
@@ -370,6 +382,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void subscribersReceiveTermsAndRosters() throws Exception {
         LinkedBlockingQueue<Roster> rosters = new LinkedBlockingQueue<>();
         LinkedBlockingQueue<Term> terms = new LinkedBlockingQueue<>();
@@ -393,6 +406,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void publisherHonoursDemandInOrderAndFailsWhenItsMemberCloses() throws Exception {
         Member member = seed();
         member.log().appendAll(List.of(bytes("a"), bytes("b")));
@@ -432,6 +446,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void subscriberReceivesEveryEntryDespiteExecutorRejections() throws Exception {
         Member member = seed();
         ExecutorService executor = Executors.newSingleThreadExecutor();
@@ -475,6 +490,7 @@ final class LogTest {
 
     /** A subscriber may block, so only its executor signals it while the member runs. */
     @Test
+    @Tag("extended")
     void onErrorRunsOnTheExecutorEvenAfterARejection() throws Exception {
         try (Member member = seed()) {
             ExecutorService executor = Executors.newSingleThreadExecutor();
@@ -503,6 +519,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void errorThatTheExecutorRejectsIsDeliveredWhenTheMemberCloses() throws Exception {
         CompletableFuture<Throwable> error = new CompletableFuture<>();
         try (Member member = TestOptions.realClock()
@@ -549,6 +566,7 @@ final class LogTest {
     }
 
     @Test
+    @Tag("extended")
     void clusterStatusReportsLeaderAddressesAndLag() throws Exception {
         try (Member seed = seed();
                 Member second = TestOptions.realClock()

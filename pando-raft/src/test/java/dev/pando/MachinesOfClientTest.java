@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client uses the state machines of real members. */
 @Tag("real-clock")
+@Tag("extended")
 final class MachinesOfClientTest {
     @TempDir
     Path dir;

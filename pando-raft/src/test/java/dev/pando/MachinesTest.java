@@ -214,6 +214,7 @@ final class MachinesTest {
     }
 
     @Test
+    @Tag("extended")
     void snapshotOfAViewRestoresTheStateOnJoinAndResume() {
         assertSnapshotRestoresState(WordCount.WithView::new);
     }
@@ -246,6 +247,7 @@ final class MachinesTest {
     }
 
     @Test
+    @Tag("extended")
     void rawAppendCompactionAndUnknownStateMachineAreRejected() {
         try (Member member = options("a").start(":0")) {
             assertThatIllegalStateException()
@@ -262,6 +264,7 @@ final class MachinesTest {
     }
 
     @Test
+    @Tag("extended")
     void resumingWithoutTheClustersStateMachineIsRejected() {
         try (Member member = options("a").start(":0")) {
             member.machine(WordCount.TYPE).submit("tree");
@@ -274,6 +277,7 @@ final class MachinesTest {
     }
 
     @Test
+    @Tag("extended")
     void duplicateOrBlankStateMachineNameIsRejected() {
         RaftOptions options = TestOptions.realClock().machine(WordCount.TYPE, WordCount::new);
         assertThatIllegalArgumentException()

@@ -24,6 +24,7 @@ import org.slf4j.spi.LocationAwareLogger;
 
 /** How members react to the rejections that only a host gives. */
 @Tag("real-clock")
+@Tag("extended")
 final class MembersOverChannelsTest {
     private static final String ANY_PORT = "127.0.0.1:0";
     private static final int ELECTION_TIMEOUT_MS = (int) RealClock.ELECTION_TIMEOUT.toMillis();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link Member#onLeadership} waits for a state machine that trails the log. */
 @Tag("real-clock")
+@Tag("extended")
 final class OnLeadershipTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final MachineType<Long, Long> TYPE = new MachineType<>("echo", Codec.longs(), Codec.longs());

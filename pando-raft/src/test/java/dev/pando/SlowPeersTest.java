@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two members on real sockets and a slow link. The simulator's {@code SlowLinkTest} checks elections and timing. */
 @Tag("real-clock")
+@Tag("extended")
 final class SlowPeersTest {
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();

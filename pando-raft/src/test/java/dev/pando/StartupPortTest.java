@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A start binds its port once, however many phases it has. */
 @Tag("real-clock")
+@Tag("extended")
 final class StartupPortTest {
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code onTerm}, {@code onRoster} and {@code onEvent} subscribers may do, with real threads. */
 @Tag("real-clock")
+@Tag("extended")
 final class SubscribersTest {
     private static final String ANY_PORT = "127.0.0.1:0";
 

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows how to test an application in the simulator, which finds a bug that a healthy cluster never triggers. */
+@Tag("extended")
 final class SimulatedTicketDeskTest {
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.members(3, 3).faultTime(Duration.ofSeconds(10));

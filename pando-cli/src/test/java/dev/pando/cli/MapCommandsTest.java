@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @SuppressWarnings("NullAway.Init")
 @Tag("real-clock")
+@Tag("extended")
 final class MapCommandsTest {
     private static final byte[] BINARY = {0, (byte) 0xff, '\r', '\n', (byte) 0xc3};
 

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code verify}, {@code dump} and {@code repair} on directories that are intact, corrupt, in use or missing. */
+@Tag("extended")
 final class OfflineCommandsTest {
     private static final String LOG = "groups/0000000000000000/log/0000000000000001.log";
 

@@ -31,9 +31,11 @@ import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes of several members in one request, read replicas, and changes that would cost the quorum. */
+@Tag("extended")
 class ReconfigureTest {
 
     @Nested

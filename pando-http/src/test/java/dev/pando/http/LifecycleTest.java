@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Null arguments, extreme timeouts and interrupted threads. */
 @Tag("real-clock")
+@Tag("extended")
 final class LifecycleTest {
     private final Member member = Raft.options().ephemeral().start(":0");
 

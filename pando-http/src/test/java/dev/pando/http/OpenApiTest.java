@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the OpenAPI document matches the server. */
 @Tag("real-clock")
+@Tag("extended")
 class OpenApiTest {
     private static Member member;
     private static HttpServer server;

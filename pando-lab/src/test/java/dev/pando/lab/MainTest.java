@@ -9,6 +9,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.ExitCode;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The help and usage errors of the whole command tree, which only this module has on its class path. */
+@Tag("extended")
 final class MainTest {
     private static final List<String> COMMANDS = List.of(
             "start",

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Dials a server whose certificate is on the deny list. */
 @Tag("real-clock")
+@Tag("extended")
 final class DenyListTransportTest {
     private static final TestAuthority CA = new TestAuthority("authority");
 

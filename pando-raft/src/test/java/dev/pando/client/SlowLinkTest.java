@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Entries cross a real, slow link intact. {@link SlowClusterTest} checks that such a link causes no failover. */
 @Tag("real-clock")
+@Tag("extended")
 class SlowLinkTest {
     private static final int ENTRY_BYTES = 256 << 10;
 

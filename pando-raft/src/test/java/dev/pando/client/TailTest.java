@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class TailTest {
     private final ClientWorld world = new ClientWorld();
     private final ClientEngine client = world.connected(world.a);

@@ -35,6 +35,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "Jackson {0}")
 @ValueSource(ints = {2, 3})
 @SuppressWarnings("JavaUtilDate")
+@Tag("extended")
 final class DefaultFormatTest {
     private final int line;
 

@@ -13,6 +13,7 @@ import java.util.Calendar;
 import java.util.Currency;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A codec says at its creation what its type lacks. */
 @ParameterizedClass(name = "Jackson {0}")
 @ValueSource(ints = {2, 3})
+@Tag("extended")
 final class TypeSurveyTest {
     private final int line;
 

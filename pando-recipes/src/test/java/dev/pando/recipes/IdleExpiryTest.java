@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Expiry on a real member that receives no further commands. */
 @Tag("real-clock")
+@Tag("extended")
 final class IdleExpiryTest {
     private static final long LEASE_MS = 200;
 

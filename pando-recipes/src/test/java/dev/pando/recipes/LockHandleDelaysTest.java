@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a lock's handle reports a loss, and when it releases the rest of the lease. Time is virtual. */
+@Tag("extended")
 final class LockHandleDelaysTest {
     private static final long LEASE_MS = 3_000;
 

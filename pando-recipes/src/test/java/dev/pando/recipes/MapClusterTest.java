@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Listings, transactions and watches with real threads, sockets and disks. */
 @Tag("real-clock")
+@Tag("extended")
 final class MapClusterTest {
     private static final String ANY_PORT = "127.0.0.1:0";
     private static final RaftOptions OPTIONS =

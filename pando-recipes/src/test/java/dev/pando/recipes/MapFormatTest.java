@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Golden bytes of the map's stored formats, written from the storage format reference. */
+@Tag("extended")
 final class MapFormatTest {
     private static final String TABLE = "01 01  0162 0179 03 00";
 

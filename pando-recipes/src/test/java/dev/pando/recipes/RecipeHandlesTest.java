@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The recipes' per-call timeouts and descriptions. */
 @Tag("real-clock")
+@Tag("extended")
 final class RecipeHandlesTest {
     private static final Duration SHORT = Duration.ofMillis(20);
     private static final Duration LONG = Duration.ofMinutes(1);

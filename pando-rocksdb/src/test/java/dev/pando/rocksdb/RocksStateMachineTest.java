@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.rocksdb.WriteBufferManager;
  * The reads, writes and hooks of a {@link RocksStateMachine}, without a member. Entries are written as {@code
  * key=value}. Each character is one byte, so the octal escape {@code \377} is the highest byte, 0xFF.
  */
+@Tag("extended")
 final class RocksStateMachineTest {
     @TempDir
     Path dir;

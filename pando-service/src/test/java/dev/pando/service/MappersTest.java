@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Commands and results mean the same with any mapper. Below protocol level 5, commands mean what they did in 0.5. */
+@Tag("extended")
 final class MappersTest {
     private static final List<String> NAMES = List.of("c", "a", "b");
 

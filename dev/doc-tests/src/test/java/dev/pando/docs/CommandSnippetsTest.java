@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /** Checks that the CLI parses every {@code pando} command line in the documentation. */
+@Tag("extended")
 final class CommandSnippetsTest {
     private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./|bin/)?pando ([a-z][^\\n|;&#>)]*)");
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * read replica.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class CopyAsBackupTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final String MAP = "settings";

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compiles every Java snippet in the documentation and runs it against a local cluster. */
 @Tag("real-clock")
+@Tag("extended")
 final class JavaSnippetsTest {
     private static final List<JavaSnippet> SNIPPETS = Documentation.PAGES.stream()
             .flatMap(page -> page.snippets().stream())

@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the types, members and CLI flags named in inline code exist. */
+@Tag("extended")
 final class NamesTest {
     /** Matches names such as {@code Member.leave}, {@code SegmentedLog} and {@code Change.Promote}. */
     private static final Pattern TYPE =

@@ -12,6 +12,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.objectweb.asm.ClassReader;
@@ -28,6 +29,7 @@ import org.objectweb.asm.tree.MethodNode;
  * The published jars run on Java 17, whichever JDK built them, a debugger can show their variables, and they print
  * numbers alike in every locale.
  */
+@Tag("extended")
 final class BytecodeTest {
     private static final int WITHOUT_SOURCE = Opcodes.ACC_SYNTHETIC | Opcodes.ACC_ABSTRACT;
     private static final Pattern NUMBER_FORMAT = Pattern.compile("%[-+,.($<0-9]*[defg]");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code POST /compaction}, and reading a log whose beginning is gone. */
 @Tag("real-clock")
+@Tag("extended")
 class CompactionEndpointTest {
     @TempDir
     Path dir;

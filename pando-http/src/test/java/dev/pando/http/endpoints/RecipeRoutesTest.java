@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Locks, elections, queues and counters over HTTP. JSON is written with single quotes. */
 @Tag("real-clock")
+@Tag("extended")
 class RecipeRoutesTest {
     private static final String ACQUIRE_AS_ANN = "{'owner': 'ann', 'leaseMs': 600000}";
     private static final String TAKE = "{'leaseMs': 600000}";

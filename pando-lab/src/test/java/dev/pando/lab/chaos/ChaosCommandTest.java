@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("real-clock")
 @Timeout(480) // a run starts many JVMs, one after another
+@Tag("extended")
 final class ChaosCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

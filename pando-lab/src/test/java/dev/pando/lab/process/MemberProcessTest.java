@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-clock")
+@Tag("extended")
 final class MemberProcessTest {
 
     @TempDir

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.cli.Cli;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class ExploreCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

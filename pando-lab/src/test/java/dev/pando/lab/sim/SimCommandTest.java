@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("real-clock")
+@Tag("extended")
 final class SimCommandTest {
     private static final List<String> TIMES = List.of("seconds", "virtualPerReal", "seedsPerMinute");
 

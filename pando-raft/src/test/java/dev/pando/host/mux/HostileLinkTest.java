@@ -19,9 +19,11 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client that breaks the rules of a link loses that link, and the host serves the others. */
+@Tag("extended")
 final class HostileLinkTest {
     private static final ByteBuffer FULL_CHUNK = ByteBuffer.allocate(MuxMessage.CHUNK_BYTES);
     private static final ByteBuffer HELLO = ByteBuffer.wrap(WireFormat.encodeHello(Hello.client(MuxWorld.CLUSTER)));

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How three Raft cores agree to quiesce, also when packets are lost, late or wrong. */
+@Tag("extended")
 final class QuiescenceTest {
     private static final long TIMEOUT = 20 * TICK;
     private static final long HOUR = 3_600 * TIMEOUT;

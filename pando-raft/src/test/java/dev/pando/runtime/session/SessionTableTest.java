@@ -22,11 +22,13 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** §6.3: sessions as a function of the log. */
+@Tag("extended")
 final class SessionTableTest {
     private static final MemberId M1 = new MemberId(0, 1);
     private static final MemberId M2 = new MemberId(0, 2);

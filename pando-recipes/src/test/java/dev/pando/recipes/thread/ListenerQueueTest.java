@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order and isolation of listener calls, on executors of every sort. */
 @Tag("real-clock")
+@Tag("extended")
 final class ListenerQueueTest {
     private final List<String> events = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();

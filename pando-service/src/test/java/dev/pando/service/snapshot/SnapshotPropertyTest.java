@@ -29,9 +29,11 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Generates states of the supported types, and applies the same further commands to each and to its restored copy. */
+@Tag("extended")
 final class SnapshotPropertyTest {
     enum Colour {
         RED,

@@ -92,6 +92,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void accessFilePropertySetsThePolicyAndExcludesAnAuthorizerBean(@TempDir Path policies) throws IOException {
         Path file = Files.writeString(policies.resolve("access.policy"), "mode enforce");
         ApplicationContextRunner guarded =
@@ -105,6 +106,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void droppingThePolicyNeedsAllowNoPolicy(@TempDir Path data) {
         ApplicationContextRunner open = application().withPropertyValues("pando.found=true", "pando.data-dir=" + data);
         open.withBean(Authorizer.class, () -> (principal, role, group, machine) -> false)
@@ -119,6 +121,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void authorizerBeanAlsoAppliesToTheApplicationsOwnOptions() {
         application()
                 .withPropertyValues("pando.found=true")
@@ -130,6 +133,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void lastVoterCanResumeDespiteLeaveOnStop() {
         application()
                 .withPropertyValues("pando.found=true", "pando.leave-on-stop=true")
@@ -138,6 +142,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void eachConfiguredRecipeIsABean() {
         application()
                 .withPropertyValues(
@@ -163,6 +168,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void startWithoutDataFoundOrJoinFailsWithAdvice() {
         application().run(context -> {
             assertThat(context).hasFailed();
@@ -175,6 +181,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void urlAsJoinAddressIsRejectedWithAdvice() {
         application()
                 .withPropertyValues("pando.found=false", "pando.join[0]=http://127.0.0.1:0, http://127.0.0.1:0/")
@@ -185,6 +192,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void invalidValueIsRejectedWithItsPropertyName() {
         application().withPropertyValues("pando.election-timeout=1ms").run(context -> {
             assertThat(context.getStartupFailure())
@@ -199,6 +207,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void tlsWithInsecureIsRejected() {
         application()
                 .withPropertyValues(
@@ -214,6 +223,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void aMissingTlsFileIsRejectedByThePropertyName() {
         application()
                 .withPropertyValues("pando.found=true", "pando.tls.certificate=member.pem")
@@ -225,6 +235,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void theConnectionLimitIsAProperty() {
         application()
                 .withPropertyValues("pando.found=true", "pando.max-connections=50")
@@ -233,6 +244,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void theFailoverRehearsalIsAProperty() {
         application()
                 .withPropertyValues("pando.found=true", "pando.rehearse-failover=true")
@@ -241,6 +253,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void retentionIsAProperty() {
         application()
                 .withPropertyValues("pando.found=true", "pando.retain-size=2MB", "pando.retain-age=7d")
@@ -252,6 +265,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void attributesArePublished() {
         application()
                 .withPropertyValues("pando.found=true", "pando.attributes.http.baseUrl=http://a:80")
@@ -260,6 +274,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void customizersOverrideProperties() {
         application()
                 .withPropertyValues("pando.found=true", "pando.priority=3")
@@ -269,6 +284,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void anApplicationMayHaveNoMemberOrItsOwn() {
         application().withPropertyValues("pando.enabled=false").run(context -> {
             assertThat(context).hasNotFailed();
@@ -283,6 +299,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void anApplicationNeedsNoActuator() {
         application()
                 .withClassLoader(new FilteredClassLoader(

@@ -21,11 +21,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the journal costs, the order that it keeps, and the mistakes that other journals have made. */
+@Tag("extended")
 class JournalTest {
     private static final MemberId ALICE = new MemberId(1, 2);
 

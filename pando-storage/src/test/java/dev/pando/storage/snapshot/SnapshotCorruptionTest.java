@@ -18,9 +18,11 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A corrupt, truncated or misplaced snapshot file never yields wrong content, and the error gives the location. */
+@Tag("extended")
 class SnapshotCorruptionTest {
     private static final Path GROUP = Path.of("/group");
     private static final Path FILE = GROUP.resolve("snapshots/0000000000000005-0000000000000002.snapshot");

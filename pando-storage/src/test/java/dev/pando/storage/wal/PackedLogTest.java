@@ -32,11 +32,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is particular to segments of format 2: their size, and records that are rebuilt from a frame's directory. */
+@Tag("extended")
 class PackedLogTest {
     private static final long GROUP = LogModel.GROUP;
     private static final long SESSION = 0x8123456789abcdefL;

@@ -16,9 +16,11 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The metrics of simulated hosts. */
+@Tag("extended")
 class HostStatusTest {
     private static final MachineType<String, Long> FAULTY = new MachineType<>("faulty", Codec.strings(), Codec.longs());
 

@@ -8,12 +8,14 @@ import dev.pando.runtime.local.LocalMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A host repairs a replica with a corrupt snapshot without an operator, and restarts the replica if necessary. The
  * hosts a and b run the group "g". A final write shows that both replicas work, because a commit needs both.
  */
+@Tag("extended")
 final class SelfRepairTest {
 
     /** A position in a snapshot file's header. */

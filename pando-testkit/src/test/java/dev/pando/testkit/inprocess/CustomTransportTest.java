@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members and clients with a custom transport. */
 @Tag("real-clock")
+@Tag("extended")
 final class CustomTransportTest {
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<String> events = new CopyOnWriteArrayList<>();

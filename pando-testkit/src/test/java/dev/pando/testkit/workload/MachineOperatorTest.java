@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gives the simulated operator and its checks scripted troubles, in a cluster of three voters without other faults. */
+@Tag("extended")
 final class MachineOperatorTest implements Cluster.Host {
     private static final long SECOND = 1_000_000_000;
 

@@ -8,6 +8,7 @@ import dev.pando.Entry;
 import dev.pando.core.membership.Change;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every member closes a removed member's session when it applies the configuration entry, and stops if a later entry
  * belongs to that session. The leader must therefore reject the member's appends as soon as it appends that entry.
  */
+@Tag("extended")
 final class AppendDuringRemovalTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final SimulatedMachine leader = cluster.leader();

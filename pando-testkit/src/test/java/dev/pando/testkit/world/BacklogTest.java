@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that work through a backlog of slow commands release results, serve reads and stay ready meanwhile. */
+@Tag("extended")
 final class BacklogTest {
     private static final long COMMAND_NANOS = 200_000_000;
 

@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log's record of {@link StateMachine#migrationChecksum} keeps an edited migration away from later commands. */
+@Tag("extended")
 final class MigrationRecordTest {
     private static final MachineType<Long, Long> TYPE =
             new MachineType<>("app", Codec.longs(), Codec.longs(), "service");

@@ -17,9 +17,11 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The activation of the version that {@link StateMachine#nextMigration} returns makes a deadline due. */
+@Tag("extended")
 final class NextMigrationTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("index", Codec.longs(), Codec.longs());
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A consistency level means the same on every path that a read can take. The leader and one follower are partitioned
  * from the other three voters while the leader holds a lease of 855 ms, so each level has a different outcome.
  */
+@Tag("extended")
 final class ReadConsistencyTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             5,

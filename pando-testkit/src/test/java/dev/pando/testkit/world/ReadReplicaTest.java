@@ -7,9 +7,11 @@ import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.Change;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A voter becomes a read replica, and a voter again. */
+@Tag("extended")
 final class ReadReplicaTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final SimulatedMachine leader = cluster.leader();

@@ -12,10 +12,12 @@ import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A skip shares its member's session with the application's commands. At protocol level 1, a rejection ends that. */
+@Tag("extended")
 final class RejectedSkipTest {
     private static final int COMMANDS = 200;
 

@@ -10,12 +10,14 @@ import dev.pando.Readiness;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * One member's state is to be replaced, and a poison command halts the others. The replacement needs a healthy leader,
  * so the skip must come first. That needs a leader that has failed on the command.
  */
+@Tag("extended")
 final class ReplacementDuringHaltTest extends BuildsScenario {
     ReplacementDuringHaltTest() {
         cluster.await(submit(first, A, "1"));

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * from a backup. It must acknowledge no write until it has had a second voter, because until then its disk holds the
  * only copy.
  */
+@Tag("extended")
 final class RestoredSeedTest {
     private static final int SEGMENT_BYTES = 64 << 10;
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
  * members.
  */
+@Tag("extended")
 final class WitnessMembershipTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);

@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that packets round-trip and that malformed frames are rejected. */
+@Tag("extended")
 final class FrameCodecTest {
     private static final Set<Class<?>> HAVE_ARRAYS = Set.of(
             Packet.Append.class,

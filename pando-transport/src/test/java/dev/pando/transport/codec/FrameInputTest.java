@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a stream is split into frames, however its reads are fragmented. */
+@Tag("extended")
 final class FrameInputTest {
     private final SplittableRandom random = new SplittableRandom(1);
 

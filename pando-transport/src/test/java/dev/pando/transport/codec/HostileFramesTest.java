@@ -15,12 +15,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Feeds seeded random and mutated bytes to the decoders. Each input must decode or throw {@link WireFormatException},
  * and allocation must be proportional to its size.
  */
+@Tag("extended")
 final class HostileFramesTest {
     private static final int ROUNDS = Sweep.isSampled() ? 3_000 : 50_000;
 

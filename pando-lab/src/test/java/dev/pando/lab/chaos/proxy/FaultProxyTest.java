@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("real-clock")
+@Tag("extended")
 final class FaultProxyTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real members that call each other through relays. */
 @Tag("real-clock")
+@Tag("extended")
 final class RelayedMembersTest {
     /** The test waits for this timeout. Its result does not depend on how many elections there are. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
