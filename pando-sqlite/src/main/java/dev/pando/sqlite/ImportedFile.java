@@ -40,8 +40,12 @@ final class ImportedFile {
     private static boolean rewrite(Links links, Path file, Path copy) {
         Map<String, Range> rowIds;
         try (Link source = links.openForWriting(file)) {
-            rowIds = rowIdsOf(source);
-            if (source.count("PRAGMA auto_vacuum") != 0) {
+            boolean shrinks = source.count("PRAGMA auto_vacuum") != 0;
+if (shrinks && source.count("SELECT count(*) FROM sqlite_schema WHERE name = 'pando_records'") > 0) {
+return false; // a checkpoint
+}
+rowIds = rowIdsOf(source);
+if (shrinks) {
                 return false;
             }
             source.set("synchronous = OFF");

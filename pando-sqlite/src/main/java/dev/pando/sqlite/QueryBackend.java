@@ -47,7 +47,8 @@ class QueryBackend implements Backend {
         if (error.getErrorCode() == Codes.SQLITE_INTERRUPT) {
             checkLimits();
         }
-        if (Fault.of(error).isOfMember()) {
+        boolean isEndedByRollback = error.getErrorCode() == Codes.SQLITE_ABORT;
+if (Fault.of(error).isOfMember() && !isEndedByRollback) {
             throw link.links.failure(error);
         }
     }

@@ -194,6 +194,14 @@ class RecordedWritesTest extends RecordedFixture {
     }
 
     @Test
+void aRepairAfterDeferringHasBegunFailsNoCommit() throws Exception {
+pair.migrate(DEFERRED);
+// SQLite counts the violation and its repair separately. Whether it accepts that depends on its version.
+Throwable thrown = catchThrowable(() -> pair.evaluate("INSERT INTO c VALUES (1)", "PRAGMA defer_foreign_keys = ON", insert(1)));
+assertThat(pair.replicated("SELECT * FROM c")).isEqualTo(thrown == null ? "1" : "");
+}
+
+@Test
     void deferringForeignKeysEndsWithTheHandler() throws Exception {
         pair.migrate("CREATE TABLE c (p REFERENCES t)");
         pair.evaluate("PRAGMA defer_foreign_keys = ON", "INSERT INTO c VALUES (1)", insert(1));
