@@ -2,7 +2,9 @@ package dev.pando.sqlite;
 
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.sqlite.SQLiteErrorCode;
 import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
 
 /**
  * An in-memory database that is attached to the writing connection. It stands in for two calls of SQLite's C API that
@@ -19,30 +21,54 @@ final class Scratch {
         this.writer = writer;
         String location = "file:/pando-" + COUNT.incrementAndGet() + "?vfs=memdb";
         writer.run("ATTACH ? AS pando_local", location);
-        writer.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY, one UNIQUE)");
+        writer.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY, one UNIQUE,"
+ + " parent REFERENCES pando_reset DEFERRABLE INITIALLY DEFERRED)");
         reader = writer.links.open(location, /* isReadOnly= */ false);
     }
 
     void setLastRowId(long rowId) {
-        writer.run("REPLACE INTO pando_local.pando_reset VALUES (?, 1)", rowId);
+        writer.run("REPLACE INTO pando_local.pando_reset VALUES (?, 1, NULL)", rowId);
     }
 
-    /**
-     * Throws if the open transaction violates a deferred constraint. Only {@code COMMIT} checks that without reading
-     * whole tables. It does so before it takes its locks, so a reader of this database keeps it from committing.
-     */
-    void checkDeferred() throws SQLException {
+    /** Throws if the open transaction violates a deferred constraint. */
+void checkDeferred() throws SQLException {
+if (isViolated()) {
+throw violation();
+}
+}
+
+/**
+ * Throws if SQLite's count of violations is negative, which a repair of imported violations can cause. SQLite 3.49
+ * would commit that, so the surplus would hide a violation by a later handler of the batch.
+ */
+void checkNoSurplus() throws SQLException {
+writer.run("REPLACE INTO pando_local.pando_reset VALUES (0, 1, -1)");
+if (!isViolated() && writer.count("PRAGMA foreign_keys") == 1) {
+throw violation();
+}
+writer.run("DELETE FROM pando_local.pando_reset");
+}
+
+private static SQLException violation() {
+return DB.newSQLException(SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY.code, "FOREIGN KEY constraint failed");
+}
+
+/**
+ * Only {@code COMMIT} checks deferred constraints without reading whole tables. It does so before it takes its locks,
+ * so the {@link #lock} keeps it from committing.
+ */
+private boolean isViolated() throws SQLException {
         try {
             writer.connection.getDatabase().busy_timeout(0);
             writer.run("PRAGMA pando_local.user_version = 1");
             writer.execute("COMMIT");
         } catch (SQLException e) {
             if (e.getErrorCode() == Codes.SQLITE_BUSY) {
-                return;
-            }
+                return false;
+}
             if (e.getErrorCode() == Codes.SQLITE_CONSTRAINT) {
-                throw e;
-            }
+                return true;
+}
             throw writer.links.failure(e);
         } finally {
             writer.connection.getDatabase().busy_timeout(Checkpoints.READER_WAIT_MS);

@@ -82,7 +82,7 @@ final class SqlClassifier {
     private static ParsedSql write(Kind kind, String text, List<String> tokens) {
         Set<String> names = namesIn(tokens);
         String objection = names.stream()
-                .filter(name -> SqlRules.LOCAL_TABLES.contains(name) || Pragmas.isLocalTable(name))
+                .filter(SqlClassifier::isLocalTable)
                 .findFirst()
                 .map(name -> "A statement that writes cannot use " + name.toLowerCase(Locale.ROOT)
                         + ", which belongs to Pando or differs between members. Read it with a SELECT of its own.")
@@ -90,7 +90,11 @@ final class SqlClassifier {
         return new ParsedSql(kind, text, "", names, objection);
     }
 
-    private static Set<String> namesIn(List<String> tokens) {
+    private static boolean isLocalTable(String name) {
+return SqlRules.LOCAL_TABLES.contains(name) || name.equals("PANDO_CHUNKS") || Pragmas.isLocalTable(name);
+}
+
+private static Set<String> namesIn(List<String> tokens) {
         Set<String> names = new LinkedHashSet<>();
         for (int i = 1; i < tokens.size(); i++) {
             boolean isQualifier = i + 1 < tokens.size() && tokens.get(i + 1).equals(".");

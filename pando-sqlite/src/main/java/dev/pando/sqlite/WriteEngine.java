@@ -154,9 +154,9 @@ final class WriteEngine {
             link.execute("SAVEPOINT pando_flush"); // makes a full-text index write what it has buffered
             link.execute("RELEASE pando_flush");
         }
-        if (sql.kind() == ParsedSql.Kind.ANALYZE) { // the records are written only when a batch is applied
-            link.execute("DELETE FROM main.sqlite_stat1 WHERE tbl = 'pando_records'");
-            link.execute("DELETE FROM main.sqlite_stat4 WHERE tbl = 'pando_records'");
+        if (sql.kind() == ParsedSql.Kind.ANALYZE) { // Pando's tables are written only when a batch is applied
+            link.execute("DELETE FROM main.sqlite_stat1 WHERE tbl GLOB 'pando_*'");
+            link.execute("DELETE FROM main.sqlite_stat4 WHERE tbl GLOB 'pando_*'");
         }
     }
 

@@ -32,7 +32,10 @@ final class JdbcScript {
               SELECT RAISE(ROLLBACK, 'five') WHERE new.v = 5;
             END""";
 
-    /** {@code #} stands for a small number, and {@code ?} for any value. */
+    /** Matches the documented reasons for which an incomparable script can fail its call. */
+static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_LOCKED";
+
+/** {@code #} stands for a small number, and {@code ?} for any value. */
     private static final List<String> COMPARABLE = """
             INSERT INTO p (u, v) VALUES (#, ?)
             INSERT INTO p (u, v) VALUES (?, #), (?, ?) RETURNING id, v AS "a""b"

@@ -70,7 +70,7 @@ class RandomJdbcClusterTest {
             try {
                 rows = client.submit(new Run(random.nextLong(), false)).rows();
             } catch (CommandRejectedException e) {
-                assertThat(e).hasMessageFindingMatch("FOREIGN KEY|temporary table|uncommitted");
+                assertThat(e).hasMessageFindingMatch(JdbcScript.FAILURES);
             }
         }
         return rows;

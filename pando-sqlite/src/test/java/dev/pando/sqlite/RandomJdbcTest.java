@@ -60,7 +60,7 @@ class RandomJdbcTest {
                 if (thrown == null) {
                     seen.add(rows.get());
                 } else {
-                    assertThat(thrown).hasMessageFindingMatch("FOREIGN KEY|temporary table|uncommitted");
+                    assertThat(thrown).hasMessageFindingMatch(JdbcScript.FAILURES);
                 }
                 disturb(pair, random);
             }
@@ -79,7 +79,7 @@ class RandomJdbcTest {
             assertThatThrownBy(() -> pair.evaluate(db -> {
                 new JdbcScript(random.nextLong(), false).run(db);
                 throw new IOException("declined");
-            })).hasMessageFindingMatch("declined|cancelled");
+            })).hasMessageFindingMatch("declined|cancelled|SQLITE_LOCKED");
         }
     }
 }

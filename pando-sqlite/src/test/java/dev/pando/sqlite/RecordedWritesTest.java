@@ -3,7 +3,6 @@ package dev.pando.sqlite;
 import static dev.pando.sqlite.TestStore.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
@@ -100,8 +99,8 @@ class RecordedWritesTest extends RecordedFixture {
             PreparedStatement insert = db.prepareStatement("INSERT INTO t (v) VALUES (?), (?), (?), (?), (?)");
             insert.setObject(1, counter);
             insert.setTimestamp(2, new Timestamp(1_234));
-            insert.setBinaryStream(3, new ByteArrayInputStream(new byte[] {1, 2}));
-            insert.setCharacterStream(4, new StringReader("a\uD800"));
+            insert.setBinaryStream(3, new ByteArrayInputStream(new byte[] {1, 2}), 2);
+            insert.setCharacterStream(4, new StringReader("a\uD800"), 2);
             insert.setFloat(5, 1.5f);
             counter.set(6);
             insert.execute();
@@ -186,8 +185,8 @@ class RecordedWritesTest extends RecordedFixture {
     @Test
     void repairingOldViolationsExcusesNoLaterHandler() throws Exception {
         pair.migrate(DEFERRED + "; INSERT INTO c VALUES (1), (1)");
-        // SQLite counts one violation and three repairs. Whether it accepts that depends on its version.
-        catchThrowable(() -> pair.evaluate("INSERT INTO c VALUES (1)", insert(1)));
+        // SQLite counts one violation and three repairs.
+assertThatThrownBy(() -> pair.evaluate("INSERT INTO c VALUES (1)", insert(1))).hasMessageContaining("FOREIGN KEY");
         assertThatThrownBy(() -> pair.evaluate("INSERT INTO c VALUES (9)")).hasMessageContaining("FOREIGN KEY");
         pair.evaluate("DELETE FROM c");
         assertThat(pair.replicated("SELECT * FROM c")).isEmpty();
@@ -196,7 +195,7 @@ class RecordedWritesTest extends RecordedFixture {
     @Test
 void aRepairAfterDeferringHasBegunFailsNoCommit() throws Exception {
 pair.migrate(DEFERRED);
-// SQLite counts the violation and its repair separately. Whether it accepts that depends on its version.
+// SQLite counts the violation and its repair separately. Whether that passes depends on its version.
 Throwable thrown = catchThrowable(() -> pair.evaluate("INSERT INTO c VALUES (1)", "PRAGMA defer_foreign_keys = ON", insert(1)));
 assertThat(pair.replicated("SELECT * FROM c")).isEqualTo(thrown == null ? "1" : "");
 }
@@ -286,7 +285,8 @@ assertThat(pair.replicated("SELECT * FROM c")).isEqualTo(thrown == null ? "1" : 
     void writesCannotUsePandosTablesOrTheMembersFiles() throws Exception {
         pair.evaluate(db -> {
             fails(db, "DELETE FROM 'pando_records'", "belongs to Pando");
-            fails(db, "DROP TABLE main.[PANDO_records]", "belongs to Pando");
+            fails(db, "CREATE TABLE pando_chunks (v)", "belongs to Pando");
+fails(db, "DROP TABLE main.[PANDO_records]", "belongs to Pando");
             fails(db, "CREATE TABLE 'pando_local'.x (v)", "belongs to Pando");
             fails(db, "CREATE TRIGGER g AFTER INSERT ON t BEGIN DELETE FROM pando_records; END", "belongs to Pando");
             fails(db, insert("(SELECT * FROM pragma_page_count)"), "differs between members");

@@ -29,7 +29,7 @@ public final class SqliteBenchmark {
     private static final int CALLERS = 64;
     private static final long TURN_SECONDS = 5;
     private static final long WARM_UP_SECONDS = Integer.getInteger("warmUp", 50);
-    private static final String SCHEMA = "CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT)";
+    static final String SCHEMA = "CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT)";
     private static final String INSERT = "INSERT INTO notes (text) VALUES (?)";
     private static final String FILL = "WITH RECURSIVE r(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM r LIMIT 5000)"
             + " INSERT INTO notes (text) SELECT randomblob(2000) FROM r";
@@ -49,7 +49,7 @@ public final class SqliteBenchmark {
 
     private SqliteBenchmark() {}
 
-    private static int insert(Connection db, Insert insert) throws SQLException {
+    static int insert(Connection db, Insert insert) throws SQLException {
         try (PreparedStatement statement = db.prepareStatement(INSERT)) {
             statement.setString(1, insert.text());
             return statement.executeUpdate();
@@ -108,6 +108,10 @@ public final class SqliteBenchmark {
     }
 
     private static double rateOf(Callable<?> insert, long seconds) throws Exception {
+        return rateOf(insert, CALLERS, seconds);
+    }
+
+    static double rateOf(Callable<?> insert, int callers, long seconds) throws Exception {
         long startNanos = System.nanoTime();
         Callable<Long> caller = () -> {
             long count = 0;
@@ -116,10 +120,10 @@ public final class SqliteBenchmark {
             }
             return count;
         };
-        ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
+        ExecutorService threads = Executors.newFixedThreadPool(callers);
         try {
             long total = 0;
-            for (Future<Long> count : threads.invokeAll(Collections.nCopies(CALLERS, caller))) {
+            for (Future<Long> count : threads.invokeAll(Collections.nCopies(callers, caller))) {
                 total += count.get();
             }
             return total * 1e9 / (System.nanoTime() - startNanos);
