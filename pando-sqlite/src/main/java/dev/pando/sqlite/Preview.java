@@ -1,11 +1,16 @@
 package dev.pando.sqlite;
 
 import dev.pando.MachineContext;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -22,15 +27,18 @@ final class Preview implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Preview.class);
     private static final Pattern SYNTAX_ERROR = Pattern.compile("syntax error|unrecognized token|incomplete input");
 
+    private final Path directory;
     private final RecordedDatabase database;
     private final MigrationHistory history;
     private final NavigableMap<Integer, DeclaredMigration> remaining;
-    private final RandomGenerator random = new SplittableRandom(0);
+    private final RandomGenerator random = new SecureRandom(); // a migration may generate a secret
 
     /** Why the first remaining migration has failed; null if it has not. */
     private @Nullable Throwable failure;
 
     Preview(MachineContext context, NavigableMap<Integer, DeclaredMigration> declared) {
+        directory = context.directory();
+        deleteFiles(directory); // an imported directory may have those of another member
         database = new RecordedDatabase(context, SqliteStore.PREVIEW_FILE);
         history = new MigrationHistory(database.link);
         remaining = new TreeMap<>(declared);
@@ -118,5 +126,16 @@ final class Preview implements AutoCloseable {
     @Override
     public void close() {
         database.close();
+        deleteFiles(directory);
+    }
+
+    private static void deleteFiles(Path directory) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, SqliteStore.PREVIEW_FILE + "*")) {
+            for (Path file : files) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not delete the scratch database in " + directory + ".", e);
+        }
     }
 }

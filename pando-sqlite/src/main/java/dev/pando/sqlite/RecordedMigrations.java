@@ -2,11 +2,13 @@ package dev.pando.sqlite;
 
 import dev.pando.MachineContext;
 import dev.pando.service.store.Attempt;
+import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates and applies the migrations of a transactional service. Runs on the state machine thread. */
@@ -40,6 +42,18 @@ final class RecordedMigrations implements AutoCloseable {
         }
         next = history.firstMissing(declared);
         closeUnneededPreview();
+        if (isImported) {
+            migrateImport();
+        }
+    }
+
+    /** An import has only one copy so far. Migrating it here spares the new cluster an old schema, and any failure. */
+    private void migrateImport() {
+        RandomGenerator random = new SecureRandom();
+        while (next.isPresent()) {
+            MigrationRun run = new MigrationRun(database, System.currentTimeMillis(), random, () -> false);
+            applyWhole(evaluateWhole(run, declared.lastKey()));
+        }
     }
 
     /** Records which migrations an imported database has. A service that ran with {@code onStore} has its own record. */
@@ -67,14 +81,15 @@ final class RecordedMigrations implements AutoCloseable {
     /** Returns the next chunk of the next migration. */
     byte[] evaluate(Attempt attempt, int targetVersion) {
         if (!chunks.isPartlySent()) {
-            chunks.startSending(evaluateWhole(attempt, targetVersion).encode());
+            MigrationRun run = new MigrationRun(database, attempt.dateMs(), attempt.random(), attempt::isCancelled);
+            chunks.startSending(evaluateWhole(run, targetVersion).encode());
         }
         byte[] chunk = chunks.next();
         attempt.checkLimits(chunk.length);
         return chunk;
     }
 
-    private MigrationEffect evaluateWhole(Attempt attempt, int targetVersion) {
+    private MigrationEffect evaluateWhole(MigrationRun run, int targetVersion) {
         int version = next.orElseThrow();
         DeclaredMigration migration = Objects.requireNonNull(declared.get(version));
         if (version <= history.last()) {
@@ -84,7 +99,7 @@ final class RecordedMigrations implements AutoCloseable {
         }
         int lastDue = Objects.requireNonNullElse(declared.floorKey(targetVersion), version);
         try {
-            return new MigrationRun(database, attempt.dateMs(), attempt.random(), attempt::isCancelled).evaluate(version, migration, lastDue);
+            return run.evaluate(version, migration, lastDue);
         } catch (Exception e) {
             String reason = e instanceof SQLException ? e.getMessage() : e.toString();
             throw new IllegalStateException(migration.describe(version) + ": " + reason, e);
@@ -93,10 +108,10 @@ final class RecordedMigrations implements AutoCloseable {
 
     void apply(byte[] chunk) {
         Optional<byte[]> whole = chunks.apply(chunk);
-        if (whole.isEmpty()) {
-            return;
-        }
-        MigrationEffect effect = MigrationEffect.decode(whole.get());
+        whole.map(MigrationEffect::decode).ifPresent(this::applyWhole);
+    }
+
+    private void applyWhole(MigrationEffect effect) {
         effect.applyTo(database);
         history.add(effect.row(), effect.row().version() < effect.targetVersion());
         next = history.firstMissing(declared);

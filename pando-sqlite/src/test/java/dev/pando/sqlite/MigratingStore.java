@@ -36,9 +36,6 @@ final class MigratingStore implements MachineContext, Attempt, AutoCloseable {
 
     MigratingStore(Path directory, RecordedStore.Provider provider) throws IOException {
         this.directory = Files.createDirectories(directory);
-        for (String suffix : List.of("", "-wal", "-shm")) { // a member starts from a checkpoint, which has no preview
-            Files.deleteIfExists(directory.resolve(SqliteStore.PREVIEW_FILE + suffix));
-        }
         random = new SplittableRandom(directory.getFileName().toString().hashCode());
         lastMigration = provider.lastMigration();
         store = provider.open(this);

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.NavigableMap;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -128,6 +130,16 @@ final class RecordedMigrationsTest {
         assertThatThrownBy(() -> new TestStore(dir, FIRST.migration(1, "VACUUM"))).hasMessageContaining("VACUUM");
         assertThatThrownBy(() -> new TestStore(dir, Sqlite.migrations("db/notes"))).hasMessageContaining("transactional");
         assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
+    void importIsMigratedBeforeAnyQuery() throws Exception {
+        try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data.db"))) {
+            rows(plain, "CREATE TABLE t (n, m)", "INSERT INTO t VALUES (7, 1)");
+        }
+        try (MigratingStore db = new MigratingStore(dir, Sqlite.migrations("db/notes").importedAt("V2__add.sql"))) {
+            assertThat(db.query("SELECT * FROM t")).isEqualTo("7|2");
+        }
     }
 
     /** Fills the first row with three chunks of a letter, and appends the sum that the migration has read. */
