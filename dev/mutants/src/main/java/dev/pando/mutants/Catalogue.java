@@ -37,6 +37,7 @@ final class Catalogue {
                     MixedReadMutants.ALL,
                     HealthMutants.ALL,
                     PagingMutants.ALL,
+                    SqliteMigrationMutants.ALL,
                     RecipeResourceMutants.ALL,
                     CheckpointMutants.ALL,
                     RecipeMutants.ALL,
