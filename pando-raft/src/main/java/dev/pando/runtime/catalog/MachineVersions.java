@@ -121,9 +121,26 @@ public final class MachineVersions {
     }
 
     /** Returns whether all members declare a version that is not active yet. */
-    public boolean isAnyDeclaredByAll() {
-        return declared.stream()
-                .anyMatch(own -> awaitsActivation(own) && awaitedMembers(own).isEmpty());
+    private boolean isAnyDeclaredByAll() {
+        return declared.stream().anyMatch(this::isDeclaredByAll);
+    }
+
+    private boolean isDeclaredByAll(Packet.MachineRef declaration) {
+        return awaitsActivation(declaration) && awaitedMembers(declaration).isEmpty();
+    }
+
+    /** Returns whether the leader must stay awake to activate a version. */
+    public boolean needsTicks() {
+        return declared.stream().anyMatch(own -> isDeclaredByAll(own) && !awaitsOnlyMigration(own));
+    }
+
+    /** A migration keeps its leader awake while it runs. After a failure, nothing is left to do in this term. */
+    private boolean awaitsOnlyMigration(Packet.MachineRef declaration) {
+        int version = declaration.version();
+        return node.configuration()
+                .machine(declaration.name())
+                .filter(entry -> check.awaitsMigration(entry, version) && agreed(entry) == version)
+                .isPresent();
     }
 
     /** Returns whether a declared version is above the active one, and its state machine is not retired. */

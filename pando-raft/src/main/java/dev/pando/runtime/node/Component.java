@@ -152,7 +152,7 @@ enum Component {
 
         @Override
         boolean isIdle(RaftNode node, NodeComponents components) {
-            return components.catalog.isIdle() && !(node.isLeader() && components.versions.isAnyDeclaredByAll());
+            return components.catalog.isIdle() && !(node.isLeader() && components.versions.needsTicks());
         }
     },
 
