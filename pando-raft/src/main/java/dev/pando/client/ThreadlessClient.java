@@ -4,6 +4,7 @@ import dev.pando.Appended;
 import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.Queries;
+import dev.pando.QueryType;
 import dev.pando.RaftException;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
@@ -73,6 +74,15 @@ public final class ThreadlessClient {
 
     /** Returns a handle whose asynchronous methods complete their futures on the loop. Its other methods throw. */
     public <C, R> Queries<C, R> queries(MachineType<C, R> type) {
+        return remoteQueries(type);
+    }
+
+    /** Like {@link #queries(MachineType)}, for a {@link dev.pando.Queryable} state machine. */
+    public <Q, A> Queries<Q, A> queries(MachineType<?, ?> type, QueryType<Q, A> queryType) {
+        return remoteQueries(type).typed(queryType);
+    }
+
+    private <C, R> RemoteQueries<C, R> remoteQueries(MachineType<C, R> type) {
         return new RemoteQueries<>(
                 type,
                 false,

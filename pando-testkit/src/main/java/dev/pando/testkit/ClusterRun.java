@@ -122,6 +122,7 @@ final class ClusterRun extends Run implements Cluster.Host {
         witnesses = new WitnessChecks(world, cluster, history, segmentBytes, this::violated);
         if (hasWitnesses()) {
             Invariants.ofWitnesses().forEach(history::add);
+            world.afterNestedTask(witnesses::checkSnapshots);
             history.add(Situations.ofWitnesses(history, reached));
         }
         track(history, leaders);

@@ -17,6 +17,7 @@ import dev.pando.testkit.hosts.SimulatedHost;
 import dev.pando.testkit.hosts.SimulatedHosts;
 import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
+import dev.pando.testkit.workload.Application;
 import dev.pando.testkit.workload.FileMachines;
 import dev.pando.testkit.workload.GroupLoads;
 import dev.pando.testkit.world.SeededRandom;
@@ -54,7 +55,7 @@ final class HostRun extends Run {
 
     private boolean isOperated = true;
 
-    HostRun(SimulationOptions options, long seed, Trace trace) {
+    HostRun(SimulationOptions options, long seed, Trace trace, Application.@Nullable Factory factory) {
         super(options, seed, trace);
         this.trace = trace;
         world.setJournalFileBytes(4096 * world.newRandom("journal").skewed(8, 256));
@@ -68,8 +69,9 @@ final class HostRun extends Run {
         operators = names.stream().map(name -> newOperator(name, random)).toList();
         List<Placement> placements =
                 operators.stream().map(ReplicaOperator::placement).toList();
+        Application application = factory == null ? null : factory.create(world, supervisor, hosts::violated);
         loads = new GroupLoads(
-                hosts, placements, plan.workload(), options.plan().operations());
+                hosts, placements, plan.workload(), options.plan().operations(), application);
         faults = new HostFaults(hosts, supervisor, loads, reporter, plan.workload());
         checks = new HostChecks(hosts, supervisor, operators, fleet, loads);
         world.machines().forEach(reporter::machine);

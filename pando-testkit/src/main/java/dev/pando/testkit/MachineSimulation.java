@@ -7,6 +7,7 @@ import dev.pando.Queryable;
 import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.testkit.machine.QuerySource;
 import dev.pando.testkit.machine.Subject;
 import dev.pando.testkit.machine.Trial;
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All instances run in one JVM, so they agree on whatever is fixed for a JVM: the iteration order of {@code Set.of}
  * and {@code Map.of}, the hash codes of enums and other static objects, the locale, the time zone and the environment.
  * A dependency on these is not found, nor one on a clock that is read in units longer than a second.
+ *
+ * <p>The handlers of a transactional service need not be deterministic, and may throw. Only the simulated leader runs
+ * them, and the replay applies their changes. Its migrations must succeed, and its queries must agree after a restore.
  *
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
@@ -158,7 +162,11 @@ public final class MachineSimulation<C, R> {
      * #queries query} differs. Results are compared as members compare them. Where members cannot, the decoded results
      * must agree in the fields that both have.
      *
-     * @throws IllegalArgumentException if the new type has another name or a lower version
+     * <p>The new release of a transactional service may change any result. Its queries must not begin to throw on the
+     * old data, and its migrations must succeed on each seed's final data.
+     *
+     * @throws IllegalArgumentException if the new type has another name or a lower version, or if only one of the
+     *     releases is a transactional service
      * @since 0.5
      */
     public <D, S> MachineSimulation<C, R> upgradeTo(
@@ -169,6 +177,11 @@ public final class MachineSimulation<C, R> {
             throw new IllegalArgumentException("A new release must keep the name '" + type.name()
                     + "' and have at least version " + type.version() + ", but has '" + newType.name()
                     + "' and version " + newType.version() + ". Create the simulation with the old release.");
+        }
+        if (newType.kind().equals(Evaluator.KIND) != type.kind().equals(Evaluator.KIND)) {
+            throw new IllegalArgumentException(
+                    "Only one release of '" + type.name() + "' is transactional, but a rollout"
+                            + " cannot change a service's mode. Move the data by an import.");
         }
         return new MachineSimulation<>(
                 type, factory, commands, queries, options, firstSeed, seeds, old -> old.release(newType, newFactory));
@@ -226,8 +239,8 @@ public final class MachineSimulation<C, R> {
      *     states, and the seed. {@link Violation#what} is {@code Divergence}, {@code IncompleteSnapshot},
      *     {@code MutableView}, {@code MutatingQuery}, {@code BatchDependence}, {@code UnpinnedRead},
      *     {@code SharedState}, {@code StateMachineThrew}, {@code SnapshotFailed}, {@code RestoreFailed},
-     *     {@code CodecFailed}, {@code FactoryFailed}, {@code GeneratorFailed} or {@code IncompatibleRelease}. Any
-     *     other name is one of the simulator's checks of Pando itself
+     *     {@code CodecFailed}, {@code FactoryFailed}, {@code GeneratorFailed}, {@code MigrationFailed} or
+     *     {@code IncompatibleRelease}. Any other name is one of the simulator's checks of Pando itself
      * @throws IllegalArgumentException if a {@link QueryType} was given, but the state machine is not {@link Queryable}
      */
     public List<SimulationResult> run() {

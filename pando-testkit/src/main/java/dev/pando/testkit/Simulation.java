@@ -72,7 +72,7 @@ public final class Simulation {
                     : new ClusterOperatorRun(options, seed, trace).run();
         }
         return options.groups() > 0
-                ? new HostRun(options, seed, trace).run()
+                ? new HostRun(options, seed, trace, null).run()
                 : new ClusterRun(options, seed, trace, null).run();
     }
 

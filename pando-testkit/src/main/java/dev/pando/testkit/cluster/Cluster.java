@@ -226,6 +226,11 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
 
     // Operations on the cluster
 
+    /** Gives all members the latest protocol level, for a workload that needs it. Call it before {@link #bootstrap}. */
+    public void disableOlderVersion() {
+        versions.disableOlder();
+    }
+
     /** Bootstraps the cluster with its first member. */
     public void bootstrap() {
         start(newMachine());

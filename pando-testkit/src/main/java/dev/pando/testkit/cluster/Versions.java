@@ -15,7 +15,7 @@ final class Versions {
     private static final int OLDER = ProtocolLevel.AUTOMATIC - 1;
     private static final int NEWER = ProtocolLevel.HIGHEST;
 
-    private final int olderPerMille;
+    private int olderPerMille;
     private final SeededRandom random;
 
     /** Machines that are permanently upgraded, because the cluster no longer supports the older version. */
@@ -35,6 +35,10 @@ final class Versions {
         this.olderPerMille = olderPerMille;
         this.random = random;
         this.isForAll = random.happens(700);
+    }
+
+    void disableOlder() {
+        olderPerMille = 0;
     }
 
     /** Chooses the version for a member that is about to start. */

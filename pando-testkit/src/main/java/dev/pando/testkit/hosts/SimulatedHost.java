@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class SimulatedHost {
 
     private RaftOptions options;
     private HostOptions limits;
+    private Function<String, RaftOptions> groups;
     private boolean hasCopiedDisk;
     private @Nullable HostRuntime runtime;
     private @Nullable Throwable failure;
@@ -50,6 +52,7 @@ public final class SimulatedHost {
         this.machine = hosts.world().machine(callbacks);
         this.options = hosts.options().host().dataDir(dataDir());
         this.limits = hosts.options().limits();
+        this.groups = hosts.options().groups();
     }
 
     /** Changes the host's options, from its next start. */
@@ -71,6 +74,11 @@ public final class SimulatedHost {
         options = change.apply(hosts.options().host().dataDir(dataDir()));
     }
 
+    /** Replaces the options of this host's replicas by a change of the common ones, from the next start. */
+    public void tuneGroups(UnaryOperator<RaftOptions> change) {
+        groups = hosts.options().groups().andThen(change);
+    }
+
     /** Sets the hosts with which to form a fleet, from the next start. */
     void setPeers(List<String> peers) {
         options = options.peers(peers);
@@ -89,8 +97,7 @@ public final class SimulatedHost {
         Environment process = machine.startHost(limits, callbacks);
         RaftException refusal = null;
         try {
-            watch(HostRuntime.open(
-                    process, options, limits, address(), hosts.options().groups()));
+            watch(HostRuntime.open(process, options, limits, address(), groups));
         } catch (RaftException e) {
             refusal = e;
         }

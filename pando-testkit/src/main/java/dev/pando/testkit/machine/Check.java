@@ -51,6 +51,11 @@ enum Check {
     NEW_SNAPSHOT(
             "IncompatibleRelease",
             "An old member may receive a new member's snapshot. Write the old format until the new version is active."),
+    MIGRATION("MigrationFailed", "Make the migration work on all data that the commands can produce."),
+    OUTSIDE_STORE("Divergence", "Keep all state in the store, and let queries read nothing else."),
+    EARLY_QUERY(
+            "IncompatibleRelease",
+            "A new release serves queries before its migrations run, so let them work on the old schema too."),
     GENERATOR("GeneratorFailed", "Fix the generator; the state machine is not at fault.");
 
     private final String what;

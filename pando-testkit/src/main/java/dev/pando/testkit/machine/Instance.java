@@ -4,11 +4,13 @@ import dev.pando.CommandContext;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
 import dev.pando.StateMachine;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.testkit.world.TemporaryDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,6 +76,24 @@ final class Instance<C, R> {
     CallOutcome apply(CommandContext context, byte[] encoded) {
         C command = subject.commands().decode(encoded);
         return outcome(() -> Objects.requireNonNull(machine.apply(context, command), "apply() returned null."));
+    }
+
+    /** Requires a {@linkplain Subject#isTransactional transactional} subject. */
+    Evaluator<?> evaluator() {
+        return (Evaluator<?>) machine;
+    }
+
+    /** Ignores the result, which is part of the effect and so cannot differ between instances. */
+    void applyEffect(CommandContext context, byte[] effect) {
+        Throwable thrown = outcome(() -> {
+                    evaluator().applyEffect(context, ByteBuffer.wrap(effect).asReadOnlyBuffer());
+                    return null;
+                })
+                .failure();
+        if (thrown != null) {
+            throw Check.OUTSIDE_STORE.violation(
+                    "Applying the changes at index " + context.index() + " threw " + thrown, thrown);
+        }
     }
 
     CallOutcome onDeadline(CommandContext context) {

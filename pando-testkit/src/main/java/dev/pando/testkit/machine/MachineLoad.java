@@ -15,6 +15,7 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.workload.Load;
 import dev.pando.testkit.workload.MemberCalls;
+import dev.pando.testkit.world.Dates;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
@@ -34,6 +35,7 @@ final class MachineLoad<C, R> implements Load {
     private final MemberCalls calls;
     private final SeededRandom commands;
     private final SeededRandom queries;
+    private final Dates dates;
     private final int entriesPerSnapshot;
     private final int maxCommandBytes = Raft.options().maxEntryBytes();
     private long completed;
@@ -59,7 +61,15 @@ final class MachineLoad<C, R> implements Load {
         this.commands = world.newRandom("commands");
         this.queries = world.newRandom("queries");
         this.entriesPerSnapshot = world.newRandom("snapshot interval").nextInt(10, 80);
+        this.dates = new Dates(world);
         world.silenceMembers();
+        if (subject.isTransactional()) {
+            cluster.disableOlderVersion();
+        }
+    }
+
+    Effects effects() {
+        return replicas.effects();
     }
 
     /** Returns the state machine's committed entries that its instances apply, each with a new query. */
@@ -84,6 +94,7 @@ final class MachineLoad<C, R> implements Load {
     /** Small segments let compaction delete entries, so that lagging members need a snapshot. */
     @Override
     public RaftOptions options(SimulatedMachine machine, RaftOptions base) {
+        dates.adjust(machine);
         return base.machine(type, () -> replicas.create(machine.toString()))
                 .compaction(situation -> situation.entries() >= entriesPerSnapshot)
                 .segmentBytes(SEGMENT_BYTES);

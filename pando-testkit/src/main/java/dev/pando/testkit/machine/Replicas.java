@@ -2,18 +2,24 @@ package dev.pando.testkit.machine;
 
 import dev.pando.CommandContext;
 import dev.pando.StateMachine;
+import dev.pando.internal.service.Evaluation;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.testkit.Violation;
+import dev.pando.testkit.world.SeededRandom;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The instances that the members of a simulated cluster run. Compares their results at each index. */
@@ -27,6 +33,7 @@ final class Replicas<C, R> {
     private final Map<Long, FirstOutcome> seen = new HashMap<>();
 
     private final List<Replica> open = new ArrayList<>();
+    private final Effects effects = new Effects();
 
     /** The last index that instances apply. A repeating timer would otherwise never let the cluster settle. */
     private long lastIndex = Long.MAX_VALUE;
@@ -40,7 +47,9 @@ final class Replicas<C, R> {
 
     /** Creates the state machine that a member registers. */
     StateMachine<byte[], byte[]> create(String host) {
-        Replica replica = reporting(() -> new Replica(host, subject.create()));
+        Instance<C, R> instance = reporting(subject::create);
+        Replica replica =
+                subject.isTransactional() ? new EvaluatingReplica(host, instance) : new Replica(host, instance);
         open.add(replica);
         return replica;
     }
@@ -53,6 +62,10 @@ final class Replicas<C, R> {
     /** Makes all instances ignore the entries after an index. None may have applied such an entry. */
     void endAt(long index) {
         lastIndex = index;
+    }
+
+    Effects effects() {
+        return effects;
     }
 
     long lastIndex() {
@@ -77,11 +90,11 @@ final class Replicas<C, R> {
     }
 
     /** Buffers snapshots, so that a simulated disk fault is never blamed on the application. */
-    private final class Replica implements StateMachine<byte[], byte[]>, AutoCloseable {
+    private class Replica implements StateMachine<byte[], byte[]>, AutoCloseable {
         private final String host;
-        private Instance<C, R> instance;
+        Instance<C, R> instance;
         private boolean isRestored;
-        private long index;
+        long index;
 
         Replica(String host, Instance<C, R> instance) {
             this.host = host;
@@ -201,6 +214,57 @@ final class Replicas<C, R> {
         private Supplier<String> after() {
             long applied = index;
             return () -> "index " + applied;
+        }
+    }
+
+    /** The replica of a transactional service. It evaluates nothing once the last index is known. */
+    private final class EvaluatingReplica extends Replica implements Evaluator<byte[]> {
+        EvaluatingReplica(String host, Instance<C, R> instance) {
+            super(host, instance);
+        }
+
+        private boolean hasEnded() {
+            return lastIndex != Long.MAX_VALUE;
+        }
+
+        @Override
+        public boolean begin(Evaluation leader) {
+            // A source of its own, so that the number of values that handlers take cannot affect the member.
+            RandomGenerator random = new SeededRandom(leader.random().nextLong());
+            Evaluation batch = new SimulatedEvaluation(
+                    leader.basis(), leader.dateMs(), random, effect -> leader.addEffect(effects.add(effect)));
+            return hasEnded() || evaluating(() -> instance.evaluator().begin(batch));
+        }
+
+        @Override
+        public byte[] evaluate(byte[] command, long session) {
+            if (hasEnded()) {
+                return Effects.NONE;
+            }
+            return effects.add(instance.evaluator().evaluate(command, session));
+        }
+
+        @Override
+        public long end() {
+            return hasEnded() ? NO_DEADLINE : evaluating(instance.evaluator()::end);
+        }
+
+        private <T> T evaluating(Callable<T> step) {
+            return reporting(() -> Check.LIFECYCLE.call(() -> "Evaluating a batch", step));
+        }
+
+        @Override
+        public byte[] applyEffect(CommandContext context, ByteBuffer payload) {
+            index = context.index();
+            if (index <= lastIndex) {
+                runReporting(() -> effects.apply(instance, context, payload));
+            }
+            return EMPTY;
+        }
+
+        @Override
+        public int readyVersion() {
+            return instance.evaluator().readyVersion();
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.testkit.Violation;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,6 +92,11 @@ public final class Subject<C, R> {
     /** Returns whether instances have directories. Only their behaviour is then compared, not their fields or files. */
     boolean hasDirectory() {
         return factory instanceof DirectoryFactory;
+    }
+
+    /** Returns whether only the leader runs commands, so that the log holds their {@link Effects}. */
+    boolean isTransactional() {
+        return type.kind().equals(Evaluator.KIND);
     }
 
     boolean takesCheckpoints() {

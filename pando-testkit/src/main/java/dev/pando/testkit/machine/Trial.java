@@ -49,6 +49,10 @@ public final class Trial<C, R> {
             return load;
         });
         idleInstance.check();
+        if (subject.isTransactional()) {
+            checkEffects(result, Objects.requireNonNull(load));
+            return result;
+        }
         // The audit goes first: members may notice a defect late, and cannot tell its cause.
         List<Step> steps = Objects.requireNonNull(load).steps();
         audit = new Audit<>(subject, steps, idleInstance.changes());
@@ -68,8 +72,23 @@ public final class Trial<C, R> {
         return result;
     }
 
+    private void checkEffects(SimulationResult result, MachineLoad<C, R> finished) {
+        Violation violation = result.violation();
+        if (violation != null) {
+            throw violation;
+        }
+        Subject<?, ?> other = Objects.requireNonNullElse(newRelease, subject);
+        other.closing(() -> {
+            new EffectReplay(subject, newRelease, finished.effects()).check(finished.steps());
+            return true;
+        });
+    }
+
     /** After {@link #run}, replays the log in another second of real time. Waits for up to a second. */
     public void checkLater() {
+        if (subject.isTransactional()) {
+            return; // its handlers may read the clock
+        }
         cleaningUp(() -> {
             Objects.requireNonNull(audit).checkLater();
             return true;

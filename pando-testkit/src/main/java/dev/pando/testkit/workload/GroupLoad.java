@@ -36,6 +36,7 @@ public final class GroupLoad {
     private final Placement placement;
     private final Plan.Workload plan;
     private final SeededRandom random;
+    private final @Nullable Application application;
     private final List<GroupCalls> clusters = new ArrayList<>();
     private final List<Pending> pending = new ArrayList<>();
 
@@ -51,12 +52,18 @@ public final class GroupLoad {
     /** @param isCallerAlive false once the caller's process has ended, so that the call can never complete */
     private record Pending(Object caller, BooleanSupplier isCallerAlive, CompletableFuture<?> result) {}
 
-    GroupLoad(GroupLoads loads, SimulatedHosts hosts, Placement placement, Plan.Workload plan) {
+    GroupLoad(
+            GroupLoads loads,
+            SimulatedHosts hosts,
+            Placement placement,
+            Plan.Workload plan,
+            @Nullable Application application) {
         this.loads = loads;
         this.hosts = hosts;
         this.world = hosts.world();
         this.placement = placement;
         this.plan = plan;
+        this.application = application;
         this.random = world.newRandom("load of " + placement.name());
     }
 
@@ -91,11 +98,17 @@ public final class GroupLoad {
         ThreadlessClient remote = random.happens(REMOTE_PER_MILLE) ? client() : null;
         if (remote != null && hasCapacity(remote)) {
             track(remote, reads ? calls.read(remote, key) : calls.write(remote, loads.sound(key), payloadBytes()));
+            if (application != null) {
+                track(remote, application.call(calls.group().history(), remote));
+            }
         } else if (member != null && hasCapacity(member)) {
             track(
                     host,
                     member,
                     reads ? calls.read(host, member, key) : calls.write(member, loads.sound(key), payloadBytes()));
+            if (application != null) {
+                track(host, member, application.call(calls.group().history(), member));
+            }
         }
     }
 
@@ -220,6 +233,10 @@ public final class GroupLoad {
             if (calls != null && member != null) {
                 probes.add(track(host, member, calls.write(member, loads.sound(0), Payload.MIN_BYTES)));
                 probes.add(track(host, member, calls.read(host, member, 0)));
+                if (application != null) {
+                    probes.add(
+                            track(host, member, application.probe(calls.group().history(), member)));
+                }
             }
         }
         return probes;
@@ -248,6 +265,9 @@ public final class GroupLoad {
             LocalMember member = memberOn(host);
             if (calls != null && member != null) {
                 calls.checkIsSame(host, member);
+                if (application != null) {
+                    application.readState(calls.group().history(), member);
+                }
             }
         }
     }

@@ -15,6 +15,7 @@ import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.HostObserver;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The workloads of all groups of a run, and the process in which their clients share one connection per host. */
 public final class GroupLoads {
@@ -25,13 +26,26 @@ public final class GroupLoads {
     private final List<GroupLoad> loads;
     private final Environment clientProcess;
     private final HostConnections connections;
+
+    /** Null if the groups run only the built-in workload. */
+    private final @Nullable Application application;
+
     private int operationsLeft;
     private long lastValue;
 
     /** The size of the next write; 0 for a random, small one. */
     private int nextWriteBytes;
 
-    public GroupLoads(SimulatedHosts hosts, List<Placement> placements, Plan.Workload plan, int maxOperations) {
+    public GroupLoads(
+            SimulatedHosts hosts,
+            List<Placement> placements,
+            Plan.Workload plan,
+            int maxOperations,
+            @Nullable Application application) {
+        this.application = application;
+        if (application != null) {
+            hosts.all().forEach(host -> host.tuneGroups(options -> application.register(host.machine(), options)));
+        }
         this.plan = plan;
         this.operationsLeft = maxOperations;
         clientProcess =
@@ -41,7 +55,7 @@ public final class GroupLoads {
                 this::newLoop,
                 hosts.all().stream().map(SimulatedHost::address).toList());
         loads = placements.stream()
-                .map(placement -> new GroupLoad(this, hosts, placement, plan))
+                .map(placement -> new GroupLoad(this, hosts, placement, plan, application))
                 .toList();
         // A client that has yet to find its cluster would find the successor.
         hosts.fleets().onDeleted(name -> loads.stream()
@@ -64,11 +78,17 @@ public final class GroupLoads {
     public void begin() {
         long thinkNanos = plan.thinkNanos() * loads.size() / (plan.memberClients() + plan.remoteClients()) / 2;
         loads.forEach(load -> load.run(Math.max(1, thinkNanos)));
+        if (application != null) {
+            application.begin();
+        }
     }
 
     /** Starts no further calls. */
     public void stop() {
         operationsLeft = 0;
+        if (application != null) {
+            application.stop();
+        }
     }
 
     /** Skips the commands at which state machines have halted. Call it periodically. */
@@ -93,11 +113,15 @@ public final class GroupLoads {
     /** Checks the history of the calls to every cluster, including the deleted ones. */
     public void verify() {
         loads.forEach(GroupLoad::verify);
+        if (application != null) {
+            application.verify();
+        }
     }
 
     /** Returns the number of operations that ended with a known outcome. */
     public long completed() {
-        return loads.stream().mapToLong(GroupLoad::completed).sum();
+        long builtIn = loads.stream().mapToLong(GroupLoad::completed).sum();
+        return application == null ? builtIn : builtIn + application.completed();
     }
 
     // For the groups' workloads

@@ -19,6 +19,11 @@ final class SimulatedLoop implements EventLoop {
     private boolean scheduled;
     private boolean closed;
 
+    /** Whether a batch is running. Other tasks see this only during a {@linkplain World#block blocking call}. */
+    private boolean isInBatch;
+
+    private boolean isNextBatchWaiting;
+
     /** The threads that run a loop's batches. */
     @FunctionalInterface
     interface Threads {
@@ -71,11 +76,25 @@ final class SimulatedLoop implements EventLoop {
         if (closed) {
             return;
         }
+        if (isInBatch) {
+            isNextBatchWaiting = true;
+            return;
+        }
         if (pace.isStalled()) {
             threads.run(pace, this::run);
             return;
         }
         scheduled = false;
+        isInBatch = true;
+        runBatch();
+        isInBatch = false;
+        if (isNextBatchWaiting) {
+            isNextBatchWaiting = false;
+            threads.run(pace, this::run);
+        }
+    }
+
+    private void runBatch() {
         for (int left = queue.size(); left > 0 && !closed; left--) {
             Runnable task = queue.poll();
             if (task != null) {

@@ -16,6 +16,7 @@ import dev.pando.storage.directory.Admission;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.transport.Transport;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -56,6 +57,9 @@ public final class SimulatedMachine {
     private UnaryOperator<RaftOptions> tuning = UnaryOperator.identity();
     private boolean isWitness;
     private int processes;
+
+    /** The wall clock's lead over the monotonic clock. */
+    private long dateOffsetMs;
 
     /** The virtual time that calls into state machines have spent, and that their loop has yet to wait for. */
     private long spentNanos;
@@ -489,6 +493,16 @@ public final class SimulatedMachine {
     public void jumpClock(long nanos) {
         world.clockJumped(nanos);
         clock.jump(nanos);
+    }
+
+    /** Sets the host's wall clock, which then advances with its monotonic clock. Both begin at 0. */
+    public void setDate(Instant date) {
+        dateOffsetMs = date.toEpochMilli() - clockNanos() / 1_000_000;
+    }
+
+    /** Reads the host's wall clock. */
+    public Instant date() {
+        return Instant.ofEpochMilli(dateOffsetMs + clockNanos() / 1_000_000);
     }
 
     /** Reads the host's monotonic clock. */

@@ -146,6 +146,11 @@ class SimulatedProcess implements Environment {
     }
 
     @Override
+    public long wallClockMs(EventLoop clock) {
+        return machine.date().toEpochMilli();
+    }
+
+    @Override
     public long heapBytes() {
         return machine.heapBytes();
     }

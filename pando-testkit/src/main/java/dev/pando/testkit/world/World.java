@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The simulated environment: machines, the network between them and virtual time, all determined by one seed. */
@@ -26,6 +27,7 @@ public final class World {
     private final TemporaryDirectory files = new TemporaryDirectory();
     private Consumer<SimulatedMachine> onProcessEnd = machine -> {};
     private final List<Runnable> onClose = new ArrayList<>();
+    private Runnable afterNestedTask = () -> {};
     private int unfilledFrom = LogOptions.UNFILLED_FROM;
     private long journalFileBytes = 1 << 20;
     private Platform platform = Platform.POSIX;
@@ -111,6 +113,32 @@ public final class World {
 
     void processEnded(SimulatedMachine machine) {
         onProcessEnd.accept(machine);
+    }
+
+    /**
+     * Blocks the calling task, and so its event loop, while all other tasks run within this call. If one blocks
+     * too, this call cannot return before that one, and may take longer than requested.
+     *
+     * @param endsEarly checked after each task
+     */
+    public void block(long nanos, BooleanSupplier endsEarly) {
+        long endNanos = nowNanos() + nanos;
+        time.schedule(nanos, () -> {});
+        try {
+            while (nowNanos() < endNanos && !endsEarly.getAsBoolean()) {
+                time.runNext();
+                afterNestedTask.run();
+            }
+        } catch (RuntimeException | Error failure) {
+            time.schedule(0, () -> {
+                throw failure; // outside the caller, whose member would take it for the application's failure
+            });
+        }
+    }
+
+    /** Sets a check that follows each task within {@link #block}. */
+    public void afterNestedTask(Runnable check) {
+        afterNestedTask = check;
     }
 
     public ManualScheduler time() {

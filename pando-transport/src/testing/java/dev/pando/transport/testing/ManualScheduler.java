@@ -55,6 +55,6 @@ public final class ManualScheduler implements Scheduler {
         while ((next = tasks.peek()) != null && next.dueNanos <= end) {
             runNext();
         }
-        nowNanos = end;
+        nowNanos = Math.max(nowNanos, end); // a task may itself have run later tasks
     }
 }

@@ -1,0 +1,49 @@
+package dev.pando.sqlite.simulation;
+
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
+
+/** What happened in one seed, as recorded outside the replicated state. */
+final class Evidence {
+    /** The nonces of the runs that have thrown or exceeded a limit. None of them may take effect. */
+    final Set<Long> failedRuns = new HashSet<>();
+
+    /** The ids of the commands that had such a run. Only these may be rejected. */
+    final Set<Long> failedCommands = new HashSet<>();
+
+    final Set<Goal> reached = EnumSet.noneOf(Goal.class);
+
+    /** The situations that a long series of seeds must reach. */
+    enum Goal {
+        HANDLER_RAN_AGAIN,
+        HANDLER_TIMED_OUT,
+        CRASH_DURING_HANDLER,
+        COMMAND_REJECTED,
+        COMMAND_UNKNOWN_TO_LEADER,
+        OUTCOME_UNKNOWN,
+        DUPLICATE_KEY,
+        DEADLINE_APPLIED,
+        DEADLINE_FAILED,
+        MIGRATION_APPLIED,
+        MIGRATION_FAILED
+    }
+
+    private final Set<Long> evaluated = new HashSet<>();
+
+    void ran(long commandId) {
+        boolean isFirstRun = evaluated.add(commandId);
+        reachedIf(!isFirstRun, Goal.HANDLER_RAN_AGAIN);
+    }
+
+    void failed(Line line) {
+        failedRuns.add(line.nonce());
+        failedCommands.add(line.id());
+    }
+
+    void reachedIf(boolean condition, Goal goal) {
+        if (condition) {
+            reached.add(goal);
+        }
+    }
+}

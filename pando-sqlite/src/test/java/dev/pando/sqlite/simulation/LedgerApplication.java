@@ -1,0 +1,195 @@
+package dev.pando.sqlite.simulation;
+
+import dev.pando.PandoClient;
+import dev.pando.RaftOptions;
+import dev.pando.Status;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.service.Handlers;
+import dev.pando.sqlite.simulation.Ledger.Release;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.cluster.FaultTargets;
+import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.workload.Application;
+import dev.pando.testkit.world.Dates;
+import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
+import dev.pando.testkit.world.World;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Runs the ledger on the members of one seed, and requires that none of them ever halts or shows an alarm. */
+final class LedgerApplication implements Application {
+    private static final long CHECK_INTERVAL_NANOS = 200_000_000;
+
+    /** Allows for a failing migration, which each new leader tries again. */
+    private static final long READ_TIMEOUT_NANOS = 3_000_000_000L;
+
+    private final World world;
+    private final FaultTargets servers;
+    private final Consumer<Violation> onViolation;
+    private final Evidence evidence;
+    private final boolean usesSqlite;
+    private final SeededRandom random;
+    private final Dates dates;
+    private final Rollouts rollouts;
+    private final int entriesPerSnapshot;
+    private final Map<ClusterHistory, Callers> callers = new LinkedHashMap<>();
+
+    /** The members that have been called, and have not been seen to stop. */
+    private final Map<LocalMember, BooleanSupplier> watched = new LinkedHashMap<>();
+
+    private long lastId;
+    private boolean isStopped;
+
+    LedgerApplication(
+            World world,
+            FaultTargets servers,
+            Consumer<Violation> onViolation,
+            Evidence evidence,
+            boolean usesSqlite,
+            int clusters) {
+        this.world = world;
+        this.servers = servers;
+        this.onViolation = onViolation;
+        this.evidence = evidence;
+        this.usesSqlite = usesSqlite;
+        this.random = world.newRandom("ledger");
+        this.dates = new Dates(world);
+        this.rollouts = new Rollouts(world, servers, () -> clustersWithData() >= clusters);
+        this.entriesPerSnapshot = random.nextInt(40, 400);
+    }
+
+    @Override
+    public RaftOptions register(SimulatedMachine machine, RaftOptions base) {
+        dates.adjust(machine);
+        LedgerHandlers code = new LedgerHandlers(
+                world,
+                machine,
+                rollouts.releaseOn(machine),
+                base.maxEntryBytes(),
+                random.split(),
+                evidence,
+                onViolation);
+        Handlers<?, ?> handlers = usesSqlite ? code.onSqlite() : code.inMemory();
+        return handlers.register(Ledger.ORDINARY_HANDLERS.register(base))
+                .segmentBytes(16 << 10)
+                .compaction(situation -> situation.entries() >= entriesPerSnapshot);
+    }
+
+    @Override
+    public void begin() {
+        rollouts.begin();
+        tick();
+    }
+
+    private void tick() {
+        watched.values().removeIf(isRunning -> !isRunning.getAsBoolean());
+        watched.keySet().forEach(this::checkHealth);
+        for (SimulatedMachine machine : servers.running()) {
+            boolean jumps = random.happens(30);
+            if (jumps && !isStopped) {
+                dates.adjust(machine);
+            }
+        }
+        world.time().schedule(CHECK_INTERVAL_NANOS, this::tick);
+    }
+
+    private void checkHealth(LocalMember member) {
+        Status status = member.briefStatus();
+        status.alarms().forEach(alarm -> onViolation.accept(new Violation("NoNeedlessStop", alarm.message())));
+        status.machines().stream()
+                .flatMap(machines -> machines.details().stream())
+                .filter(machine -> machine.state().equals("halted"))
+                .forEach(machine -> onViolation.accept(new Violation("NoHalt", member + ": " + machine.trouble())));
+    }
+
+    @Override
+    public void stop() {
+        isStopped = true;
+        rollouts.stop();
+    }
+
+    @Override
+    public CompletableFuture<?> call(ClusterHistory cluster, LocalMember member) {
+        return callersOf(cluster).burst(routeThrough(member));
+    }
+
+    @Override
+    public CompletableFuture<?> call(ClusterHistory cluster, ThreadlessClient client) {
+        PandoClient adapted = SimulatedClients.adapt(client);
+        Release latest = Release.CORRECTED;
+        return callersOf(cluster)
+                .burst(new Callers.Route(client, latest, latest.service.of(adapted), Ledger.ORDINARY.of(adapted)));
+    }
+
+    @Override
+    public CompletableFuture<?> probe(ClusterHistory cluster, LocalMember member) {
+        boolean isMigrationDue = rollouts.target() == Release.CORRECTED && areAllMembersUp(cluster);
+        return callersOf(cluster).probe(routeThrough(member), isMigrationDue);
+    }
+
+    @Override
+    public void readState(ClusterHistory cluster, LocalMember member) {
+        checkHealth(member);
+        callersOf(cluster).readState(routeThrough(member));
+    }
+
+    private long clustersWithData() {
+        return callers.values().stream()
+                .filter(each -> each.transactional.hasSeenLine())
+                .count();
+    }
+
+    private Callers callersOf(ClusterHistory cluster) {
+        return callers.computeIfAbsent(cluster, first -> new Callers(random.split(), () -> ++lastId, evidence));
+    }
+
+    private Callers.Route routeThrough(LocalMember member) {
+        SimulatedMachine machine = servers.running().stream()
+                .filter(server -> server.address().equals(member.self().address()))
+                .findFirst()
+                .orElseThrow();
+        int process = machine.processes();
+        watched.putIfAbsent(
+                member,
+                () -> machine.isUp()
+                        && machine.processes() == process
+                        && !member.closed().isDone());
+        Release release = rollouts.releaseOn(machine);
+        return new Callers.Route(member, release, release.service.of(member), Ledger.ORDINARY.of(member));
+    }
+
+    @Override
+    public long completed() {
+        return callers.values().stream()
+                .mapToLong(each -> each.transactional.completed())
+                .sum();
+    }
+
+    @Override
+    public void verify() {
+        callers.forEach((cluster, each) -> {
+            if (cluster.members().stream().noneMatch(MemberHistory::isUp)) {
+                return; // a fleet's operator has deleted the group
+            }
+            world.block(READ_TIMEOUT_NANOS, () -> each.ordinary.hasStates() && each.transactional.hasStates());
+            each.ordinary.verify();
+            each.transactional.verify();
+        });
+    }
+
+    private static boolean areAllMembersUp(ClusterHistory cluster) {
+        MemberHistory leader = cluster.members().stream()
+                .filter(MemberHistory::leads)
+                .findFirst()
+                .orElseThrow();
+        return leader.core().configuration().configuration().servers().stream()
+                .map(server -> cluster.member(server.id()))
+                .allMatch(member -> member != null && member.isUp());
+    }
+}

@@ -1,0 +1,200 @@
+package dev.pando.sqlite.simulation;
+
+import dev.pando.CommandContext;
+import dev.pando.StateMachine;
+import dev.pando.service.Handlers;
+import dev.pando.service.TransactionalStore;
+import dev.pando.service.store.StoreProvider;
+import dev.pando.sqlite.simulation.Evidence.Goal;
+import dev.pando.sqlite.simulation.Ledger.Added;
+import dev.pando.sqlite.simulation.Ledger.All;
+import dev.pando.sqlite.simulation.Ledger.Behaviour;
+import dev.pando.sqlite.simulation.Ledger.Declined;
+import dev.pando.sqlite.simulation.Ledger.Gated;
+import dev.pando.sqlite.simulation.Ledger.Last;
+import dev.pando.sqlite.simulation.Ledger.Post;
+import dev.pando.sqlite.simulation.Ledger.Release;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
+import dev.pando.testkit.world.World;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The handlers of one process. Their results, durations and failures differ from run to run. */
+final class LedgerHandlers {
+    private static final long MILLI = 1_000_000;
+    private static final long TIMEOUT_NANOS = 300 * MILLI;
+
+    private final World world;
+    private final SimulatedMachine machine;
+    private final int process;
+    private final Release release;
+    private final int maxEntryBytes;
+    private final Evidence evidence;
+    private final Consumer<Violation> onViolation;
+    private final SeededRandom random;
+
+    LedgerHandlers(
+            World world,
+            SimulatedMachine machine,
+            Release release,
+            int maxEntryBytes,
+            SeededRandom random,
+            Evidence evidence,
+            Consumer<Violation> onViolation) {
+        this.world = world;
+        this.machine = machine;
+        this.process = machine.processes();
+        this.release = release;
+        this.maxEntryBytes = maxEntryBytes;
+        this.random = random;
+        this.evidence = evidence;
+        this.onViolation = onViolation;
+    }
+
+    Handlers<?, ?> inMemory() {
+        return on(new MemoryStore.Provider(machine, release.hasMigration() ? this::migrate : null), lines -> lines);
+    }
+
+    Handlers<?, ?> onSqlite() {
+        return on(SqlLines.provider(world, release.hasMigration() ? this::migrate : null), SqlLines::new);
+    }
+
+    private <S> Handlers<S, S> on(StoreProvider<S, S> provider, Function<S, Lines> lines) {
+        TransactionalStore<S, S> store = () -> provider;
+        Handlers<S, S> handlers = release.service
+                .transactional(store)
+                .handlerTimeout(Duration.ofNanos(TIMEOUT_NANOS))
+                .onCommand(Post.class, (state, post, context) -> post(lines.apply(state), post, context))
+                .onQuery(Last.class, (state, query) -> lines.apply(state).last())
+                .onQuery(All.class, (state, query) -> lines.apply(state).all());
+        if (release != Release.FIRST) {
+            handlers = handlers.onCommand(Added.class, (state, added) -> add(lines.apply(state), added.id()));
+        }
+        if (release.hasMigration()) {
+            handlers = handlers.onCommand(Gated.class, (state, gated) -> gated(lines.apply(state), gated));
+        }
+        Handlers.VoidHandler<S, CommandContext> expire = (state, context) -> expire(lines.apply(state), context);
+
+        return handlers.onDeadline(state -> dueMs(lines.apply(state)).orElse(StateMachine.NO_DEADLINE), expire);
+    }
+
+    private Line post(Lines lines, Post post, CommandContext context) throws Exception {
+        evidence.ran(post.id());
+
+        Line last = lines.last();
+        boolean setsDeadline = post.behaviour() == Behaviour.SETS_DEADLINE && last.dueMs() == 0;
+        long dueMs = setsDeadline ? context.timeMs() + random.skewed(1, 5_000) : last.dueMs();
+        Line line = last.next(post.id(), nonce(), dueMs);
+        if (post.behaviour() == Behaviour.OVERSIZED) {
+            evidence.failed(line);
+            lines.add(line, maxEntryBytes);
+            return line;
+        }
+
+        lines.add(line, (int) random.skewed(0, 200));
+        switch (post.behaviour()) {
+            case SLOW -> delay(line, random.skewed(MILLI, TIMEOUT_NANOS));
+            case TOO_SLOW -> delay(line, random.skewed(TIMEOUT_NANOS, 5 * TIMEOUT_NANOS));
+            case DECLARED_ERROR -> {
+                evidence.failedRuns.add(line.nonce());
+                throw new Declined(last);
+            }
+            case UNRELIABLE -> {
+                if (random.nextBoolean()) {
+                    fail(line);
+                }
+            }
+            default -> {}
+        }
+        return line;
+    }
+
+    /** The first release computes other values than the later ones. */
+    private long nonce() {
+        return release == Release.FIRST ? random.nextLong() | 1 : random.nextLong() << 1;
+    }
+
+    private Line add(Lines lines, long id) throws Exception {
+        Line last = lines.last();
+        Line line = last.next(id, nonce(), last.dueMs());
+        lines.add(line, 0);
+        return line;
+    }
+
+    private Line gated(Lines lines, Gated gated) throws Exception {
+        check(lines.all().stream().anyMatch(line -> line.id() == Line.MIGRATION), gated + " ran before its migration");
+        return add(lines, gated.id());
+    }
+
+    private void migrate(Lines lines) throws Exception {
+        Line line = add(lines, Line.MIGRATION);
+        block(random.skewed(0, 5 * TIMEOUT_NANOS), () -> false);
+        if (release == Release.BROKEN) {
+            evidence.reached.add(Goal.MIGRATION_FAILED);
+            fail(line);
+        }
+    }
+
+    private static Optional<Long> dueMs(Lines lines) throws Exception {
+        return Optional.of(lines.last().dueMs()).filter(dueMs -> dueMs != 0);
+    }
+
+    private void expire(Lines lines, CommandContext context) throws Exception {
+        Line last = lines.last();
+        check(
+                last.dueMs() != 0 && last.dueMs() <= context.timeMs(),
+                "the handler of deadlines ran early after " + last);
+        Line line = last.next(Line.DEADLINE, nonce(), 0);
+        lines.add(line, 0);
+        if (random.happens(100)) {
+            evidence.reached.add(Goal.DEADLINE_FAILED);
+            fail(line);
+        }
+    }
+
+    private void fail(Line line) throws Exception {
+        evidence.failed(line);
+        switch (random.nextInt(3)) {
+            case 0 -> throw new IllegalStateException("A deliberate failure.");
+            case 1 -> throw new IOException("A deliberate failure.");
+            default -> throw new StackOverflowError("A deliberate failure.");
+        }
+    }
+
+    /** Half of the runs ignore the interrupt at their timeout. */
+    private void delay(Line line, long nanos) {
+        long timeoutAtNanos = machine.clockNanos() + TIMEOUT_NANOS;
+        BooleanSupplier hasTimedOut = () -> machine.clockNanos() > timeoutAtNanos;
+        block(nanos, random.nextBoolean() ? hasTimedOut : () -> false);
+        if (hasTimedOut.getAsBoolean()) {
+            evidence.reached.add(Goal.HANDLER_TIMED_OUT);
+            evidence.failed(line);
+        }
+    }
+
+    /** Clears each interrupt at once, because all simulated members share the thread. */
+    private void block(long nanos, BooleanSupplier obeysInterrupt) {
+        world.block(nanos, () -> {
+            boolean wasInterrupted = Thread.interrupted();
+            return hasCrashed() || (wasInterrupted && obeysInterrupt.getAsBoolean());
+        });
+        evidence.reachedIf(hasCrashed(), Goal.CRASH_DURING_HANDLER);
+    }
+
+    private boolean hasCrashed() {
+        return !machine.isUp() || machine.processes() != process;
+    }
+
+    /** Does not throw, because that would only fail the call. */
+    private void check(boolean holds, String problem) {
+        if (!holds) {
+            onViolation.accept(new Violation("HandlerContext", "on " + machine + ", " + problem));
+        }
+    }
+}
