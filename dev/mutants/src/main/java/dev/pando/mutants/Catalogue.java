@@ -52,6 +52,7 @@ final class Catalogue {
                     BudgetMutants.ALL,
                     JournalMutants.ALL,
                     QuiescenceMutants.ALL,
+                    EvaluationMutants.ALL,
                     AccessToolMutants.ALL,
                     HostMutants.ALL,
                     ControllerMutants.ALL,

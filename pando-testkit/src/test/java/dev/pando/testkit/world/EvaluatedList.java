@@ -1,0 +1,153 @@
+package dev.pando.testkit.world;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineType;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.internal.service.Evaluation;
+import dev.pando.internal.service.Evaluator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A transactional service for scenarios, shared by all members. Its state is a list of commands, and each command
+ * returns its position. An effect halts the service unless the list has the size that its handler saw.
+ *
+ * <p>A test passes time inside a handler to keep that handler running: all other event loops continue meanwhile.
+ */
+public final class EvaluatedList {
+    public static final MachineType<String, String> TYPE =
+            new MachineType<>("list", Codec.strings(), Codec.strings(), Evaluator.KIND);
+    public static final long TIMEOUT_MS = 30_000;
+    public static final String MIGRATION = "migration";
+    public static final String DEADLINE = "deadline";
+
+    /** The commands of all runs on all members, in order. */
+    public final List<String> runs = new ArrayList<>();
+
+    private final Map<String, Runnable> firstRuns = new HashMap<>();
+    private Runnable eachRun = () -> {};
+    private boolean doMigrationsFail;
+
+    /** Returns a command that sets a deadline, until another command follows. */
+    public static String dueAt(long timeMs) {
+        return "@" + timeMs;
+    }
+
+    public void duringFirstRun(String command, Runnable action) {
+        firstRuns.put(command, action);
+    }
+
+    public void failMigrations() {
+        doMigrationsFail = true;
+    }
+
+    public void duringEachRun(Runnable action) {
+        eachRun = action;
+    }
+
+    public RaftOptions register(RaftOptions options) {
+        return register(options, 0, () -> {});
+    }
+
+    /** @param version 1 for a release with a migration */
+    public RaftOptions register(RaftOptions options, int version, Runnable onApply) {
+        return options.machine(TYPE.withVersion(version), () -> new Replica(onApply));
+    }
+
+    private final class Replica implements StateMachine<String, String>, Evaluator<String> {
+        private final List<String> applied = new ArrayList<>();
+        private final Runnable onApply;
+        private List<String> evaluated;
+        private Evaluation batch;
+
+        Replica(Runnable onApply) {
+            this.onApply = onApply;
+        }
+
+        @Override
+        public boolean begin(Evaluation next) {
+            batch = next;
+            evaluated = new ArrayList<>(applied);
+            if (readyVersion() < batch.basis().agreedVersion() && !doMigrationsFail) {
+                batch.addEffect(run(MIGRATION, Evaluation.NO_TIMEOUT));
+                return false;
+            }
+            if (dueMs() <= batch.basis().timeMs()) {
+                batch.addEffect(run(DEADLINE, TIMEOUT_MS * 1_000_000));
+            }
+            return true;
+        }
+
+        @Override
+        public byte[] evaluate(byte[] command, long session) {
+            return run(new String(command, UTF_8).strip(), TIMEOUT_MS * 1_000_000);
+        }
+
+        private byte[] run(String command, long timeoutNanos) {
+            batch.startCall(timeoutNanos);
+            runs.add(command);
+            Runnable first = firstRuns.remove(command);
+            Objects.requireNonNullElse(first, eachRun).run();
+            evaluated.add(command);
+            return (evaluated.size() + ":" + command).getBytes(UTF_8);
+        }
+
+        private long dueMs() {
+            String last = evaluated.isEmpty() ? "" : evaluated.get(evaluated.size() - 1);
+            return last.startsWith("@") ? Long.parseLong(last.substring(1)) : NO_DEADLINE;
+        }
+
+        @Override
+        public long end() {
+            return dueMs();
+        }
+
+        @Override
+        public String applyEffect(CommandContext context, ByteBuffer effect) {
+            onApply.run();
+            String[] parts = UTF_8.decode(effect).toString().split(":", 2);
+            if (Integer.parseInt(parts[0]) != applied.size() + 1) {
+                throw new IllegalStateException("Effect " + parts[0] + " follows effect " + applied.size() + ".");
+            }
+            applied.add(parts[1]);
+            return parts[0];
+        }
+
+        @Override
+        public int readyVersion() {
+            return applied.contains(MIGRATION) ? 1 : 0;
+        }
+
+        @Override
+        public String apply(CommandContext context, String command) {
+            throw new UnsupportedOperationException("The log must hold only effects.");
+        }
+
+        @Override
+        public String query(String unused) {
+            return String.join(" ", applied);
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            out.write(String.join("\n", applied).getBytes(UTF_8));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            applied.clear();
+            new String(in.readAllBytes(), UTF_8).lines().forEach(applied::add);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.NotDoneException;
+import dev.pando.RaftException;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.core.membership.Change;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The log gets only effects, each on the state that its handler saw, and a handler runs again only if it must. */
+@Tag("extended")
+final class EvaluationSafetyTest extends EvaluationScenario {
+    @Test
+    void nextBatchWaitsUntilEarlierEffectsAreApplied() {
+        list.duringFirstRun("a", () -> {
+            submitAndWait(third, "b");
+            cluster.machines().forEach(host -> host.stallLogFor(300_000_000));
+        });
+
+        cluster.await(submit(second, "a"));
+
+        assertFinalState("a b");
+        assertThat(list.runs).containsExactly("a", "b");
+    }
+
+    /** Waits until the command is in the leader's queue. */
+    private void submitAndWait(SimulatedMachine host, String command) {
+        CompletableFuture<String> unused = submit(host, command);
+        cluster.runFor(200);
+    }
+
+    @Test
+    void newLeaderWaitsUntilItsStateMachineHasAppliedEarlierEffects() {
+        for (SimulatedMachine follower : List.of(second, third)) {
+            deploy(follower, list.register(withSum(), 0, () -> follower.spendInStateMachine(100_000_000)));
+        }
+        IntStream.range(0, 100)
+                .mapToObj(i -> submit(leader, "x".repeat(50_000)))
+                .toList()
+                .forEach(cluster::await);
+
+        leader.kill();
+
+        assertThat(cluster.await(submit(second, "a"))).isEqualTo("101");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void effectOfAnEndedLeadershipIsDiscarded(boolean isRegained) {
+        list.duringFirstRun("a", () -> {
+            third.pauseFor(3_000_000_000L); // so that only the first leader has the command
+            cluster.await(transfer(leader, second));
+            cluster.await(submit(second, "b"));
+            if (isRegained) {
+                cluster.await(transfer(second, leader));
+                cluster.runFor(3_500);
+            }
+        });
+
+        assertThat(cluster.await(submit(third, "a"))).isEqualTo("2");
+
+        assertFinalState("b a");
+        assertThat(list.runs).containsExactly("a", "b", "a");
+        assertThat(cluster.leader()).isSameAs(isRegained ? leader : second);
+    }
+
+    @Test
+    void sessionThatEndsDuringAnEvaluationDiscardsTheRestOfTheBatch() {
+        SimulatedMachine clientHost = cluster.machine();
+        ThreadlessClient client = startClient(clientHost, 2_000);
+        cluster.await(client.submit(URGENT_SUM, 1L));
+        list.duringFirstRun("a", () -> {
+            CompletableFuture<String> unused = client.submit(EvaluatedList.TYPE, "lost");
+            cluster.runFor(200);
+            submitAndWait(second, "b");
+        });
+        list.duringFirstRun("b", () -> {
+            clientHost.kill();
+            cluster.runFor(3_000);
+            cluster.await(member(third).machine(URGENT_SUM).submitAsync(1L)); // its time expires the session
+        });
+
+        cluster.await(submit(leader, "a"));
+
+        assertFinalState("a b");
+        assertThat(list.runs).containsExactly("a", "lost", "b", "b");
+    }
+
+    @Test
+    void retriesDuringAnEvaluationRunOnce() {
+        list.duringFirstRun("a", () -> {
+            submitAndWait(second, "b");
+            submitAndWait(second, "c");
+            cluster.resetConnections(second, List.of(leader));
+            cluster.runFor(100);
+            cluster.network().resetConnections(second.host(), leader.host(), false);
+            cluster.runFor(10_000);
+        });
+
+        assertThat(cluster.await(submit(second, "a"))).isEqualTo("1");
+
+        assertFinalState("a b c");
+        assertThat(list.runs).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void fullLogDelaysEffectsWithoutRunningHandlersAgain() {
+        String b = "b".repeat(MAX_UNCOMMITTED_BYTES);
+        list.duringFirstRun("a", () -> {
+            submitAndWait(second, b);
+            submitAndWait(third, "c");
+        });
+
+        cluster.await(submit(leader, "a"));
+
+        assertFinalState("a " + b + " c");
+        assertThat(list.runs).containsExactly("a", b, "c");
+    }
+
+    @Test
+    void failedTransferDelaysEffectsWithoutRunningHandlersAgain() {
+        List<CompletableFuture<Void>> transfers = new ArrayList<>();
+        list.duringFirstRun("a", () -> {
+            cluster.cutOff(third, List.of(leader, second));
+            transfers.add(transfer(leader, third));
+            cluster.runFor(100);
+        });
+
+        assertThat(cluster.millisUntil(submit(second, "a"))).isGreaterThan(500);
+
+        assertThat(cluster.failureOf(transfers.get(0))).isInstanceOf(RaftException.class);
+        assertThat(stateOf(second)).isEqualTo("a");
+        assertThat(list.runs).containsExactly("a");
+    }
+
+    @Test
+    void leaderThatLacksTheServiceAppendsNoCommand() {
+        second.kill();
+        cluster.await(submit(third, "a"));
+        deploy(second, withSum());
+        cluster.runFor(2_000);
+        cluster.reconfigure(
+                leader,
+                new Change.Demote(member(leader).self().id()),
+                new Change.Demote(member(third).self().id()));
+        cluster.runUntil(() -> SimulatedCluster.leads(second), 30_000, "the only voter leads");
+
+        Throwable failure = cluster.failureOf(submit(third, "2:forged"));
+
+        assertThat(failure).isInstanceOf(NotDoneException.class).hasMessageContaining("The leader lacks");
+        assertThat(stateOf(third)).isEqualTo("a");
+    }
+
+    @Test
+    void commandsAreRejectedUntilTheClusterReachesLevelFive() {
+        SimulatedCluster older = new SimulatedCluster(/* seed= */ 1);
+        List<SimulatedMachine> all =
+                older.grow(3, /* level= */ 5, options -> list.register(options).maxProtocolLevel(4));
+
+        assertThat(older.failureOf(submit(all.get(1), "1:forged")))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("level 5");
+
+        all.forEach(host -> older.restart(host, list::register));
+        older.runFor(5_000);
+        assertThat(older.await(submit(all.get(1), "a"))).isEqualTo("1");
+        assertThat(list.runs).containsExactly("a");
+    }
+}
