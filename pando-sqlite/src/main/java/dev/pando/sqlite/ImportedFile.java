@@ -41,11 +41,11 @@ final class ImportedFile {
         Map<String, Range> rowIds;
         try (Link source = links.openForWriting(file)) {
             boolean shrinks = source.count("PRAGMA auto_vacuum") != 0;
-if (shrinks && source.count("SELECT count(*) FROM sqlite_schema WHERE name = 'pando_records'") > 0) {
-return false; // a checkpoint
-}
-rowIds = rowIdsOf(source);
-if (shrinks) {
+            if (shrinks && source.count("SELECT count(*) FROM sqlite_schema WHERE name = 'pando_records'") > 0) {
+                return false; // a checkpoint
+            }
+            rowIds = rowIdsOf(source);
+            if (shrinks) {
                 return false;
             }
             source.set("synchronous = OFF");

@@ -48,7 +48,7 @@ class QueryBackend implements Backend {
             checkLimits();
         }
         boolean isEndedByRollback = error.getErrorCode() == Codes.SQLITE_ABORT;
-if (Fault.of(error).isOfMember() && !isEndedByRollback) {
+        if (Fault.of(error).isOfMember() && !isEndedByRollback) {
             throw link.links.failure(error);
         }
     }

@@ -254,13 +254,13 @@ final class Recorder extends QueryBackend {
             throw new CommandRejectedException(Writer.TEMPORARY_OBJECT);
         }
         checkDeferred();
-if (isDeferring()) {
-engine.useSettings(0);
-checkDeferred(); // SQLite 3.49 has just forgotten the repairs that were made while deferring
-}
-if (mayHaveDeferred) {
-engine.scratch.checkNoSurplus();
-}
-return changes.toBytes();
+        if (isDeferring()) {
+            engine.useSettings(0);
+            checkDeferred(); // SQLite 3.49 has just forgotten the repairs that were made while deferring
+        }
+        if (mayHaveDeferred) {
+            engine.scratch.checkNoSurplus();
+        }
+        return changes.toBytes();
     }
 }

@@ -22,7 +22,7 @@ final class Scratch {
         String location = "file:/pando-" + COUNT.incrementAndGet() + "?vfs=memdb";
         writer.run("ATTACH ? AS pando_local", location);
         writer.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY, one UNIQUE,"
- + " parent REFERENCES pando_reset DEFERRABLE INITIALLY DEFERRED)");
+                + " parent REFERENCES pando_reset DEFERRABLE INITIALLY DEFERRED)");
         reader = writer.links.open(location, /* isReadOnly= */ false);
     }
 
@@ -31,33 +31,33 @@ final class Scratch {
     }
 
     /** Throws if the open transaction violates a deferred constraint. */
-void checkDeferred() throws SQLException {
-if (isViolated()) {
-throw violation();
-}
-}
+    void checkDeferred() throws SQLException {
+        if (isViolated()) {
+            throw violation();
+        }
+    }
 
-/**
- * Throws if SQLite's count of violations is negative, which a repair of imported violations can cause. SQLite 3.49
- * would commit that, so the surplus would hide a violation by a later handler of the batch.
- */
-void checkNoSurplus() throws SQLException {
-writer.run("REPLACE INTO pando_local.pando_reset VALUES (0, 1, -1)");
-if (!isViolated() && writer.count("PRAGMA foreign_keys") == 1) {
-throw violation();
-}
-writer.run("DELETE FROM pando_local.pando_reset");
-}
+    /**
+     * Throws if SQLite's count of violations is negative, which a repair of imported violations can cause. SQLite 3.49
+     * would commit that, so the surplus would hide a violation by a later handler of the batch.
+     */
+    void checkNoSurplus() throws SQLException {
+        writer.run("REPLACE INTO pando_local.pando_reset VALUES (0, 1, -1)");
+        if (!isViolated() && writer.count("PRAGMA foreign_keys") == 1) {
+            throw violation();
+        }
+        writer.run("DELETE FROM pando_local.pando_reset");
+    }
 
-private static SQLException violation() {
-return DB.newSQLException(SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY.code, "FOREIGN KEY constraint failed");
-}
+    private static SQLException violation() {
+        return DB.newSQLException(SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY.code, "FOREIGN KEY constraint failed");
+    }
 
-/**
- * Only {@code COMMIT} checks deferred constraints without reading whole tables. It does so before it takes its locks,
- * so the {@link #lock} keeps it from committing.
- */
-private boolean isViolated() throws SQLException {
+    /**
+     * Only {@code COMMIT} checks deferred constraints without reading whole tables. It does so before it takes its locks,
+     * so the {@link #lock} keeps it from committing.
+     */
+    private boolean isViolated() throws SQLException {
         try {
             writer.connection.getDatabase().busy_timeout(0);
             writer.run("PRAGMA pando_local.user_version = 1");
@@ -65,10 +65,10 @@ private boolean isViolated() throws SQLException {
         } catch (SQLException e) {
             if (e.getErrorCode() == Codes.SQLITE_BUSY) {
                 return false;
-}
+            }
             if (e.getErrorCode() == Codes.SQLITE_CONSTRAINT) {
                 return true;
-}
+            }
             throw writer.links.failure(e);
         } finally {
             writer.connection.getDatabase().busy_timeout(Checkpoints.READER_WAIT_MS);

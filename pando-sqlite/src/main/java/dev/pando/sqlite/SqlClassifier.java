@@ -91,10 +91,10 @@ final class SqlClassifier {
     }
 
     private static boolean isLocalTable(String name) {
-return SqlRules.LOCAL_TABLES.contains(name) || name.equals("PANDO_CHUNKS") || Pragmas.isLocalTable(name);
-}
+        return SqlRules.LOCAL_TABLES.contains(name) || name.equals("PANDO_CHUNKS") || Pragmas.isLocalTable(name);
+    }
 
-private static Set<String> namesIn(List<String> tokens) {
+    private static Set<String> namesIn(List<String> tokens) {
         Set<String> names = new LinkedHashSet<>();
         for (int i = 1; i < tokens.size(); i++) {
             boolean isQualifier = i + 1 < tokens.size() && tokens.get(i + 1).equals(".");

@@ -33,9 +33,9 @@ final class JdbcScript {
             END""";
 
     /** Matches the documented reasons for which an incomparable script can fail its call. */
-static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_LOCKED";
+    static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_LOCKED";
 
-/** {@code #} stands for a small number, and {@code ?} for any value. */
+    /** {@code #} stands for a small number, and {@code ?} for any value. */
     private static final List<String> COMPARABLE = """
             INSERT INTO p (u, v) VALUES (#, ?)
             INSERT INTO p (u, v) VALUES (?, #), (?, ?) RETURNING id, v AS "a""b"
@@ -55,7 +55,7 @@ static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_L
             DELETE FROM log WHERE rowid % 3 = # RETURNING v
             SELECT * FROM p WHERE id > #
             SELECT count(*), ? FROM c
-            SELECT nothing FROM p
+            SELECT missing FROM p
             CREATE TABLE x AS SELECT * FROM k
             ALTER TABLE x ADD c# DEFAULT #
             SELECT * FROM x
@@ -90,6 +90,10 @@ static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_L
             CREATE TRIGGER g# AFTER INSERT ON k BEGIN INSERT INTO log VALUES (#); END
             CREATE VIRTUAL TABLE f USING fts5(v)
             CREATE VIRTUAL TABLE f USING fts4(v)
+            CREATE VIRTUAL TABLE f USING fts5(v, content = c)
+            CREATE TRIGGER copied AFTER INSERT ON c BEGIN INSERT INTO f (rowid, v) VALUES (new.rowid, new.v); END
+            INSERT INTO f (f, rowid, v) VALUES ('delete', #, 'a')
+            INSERT INTO f (f, rank) VALUES ('secure-delete', # % 2), ('automerge', #)
             INSERT INTO f (rowid, v) VALUES (NULL, ?), (#, 'a b')
             INSERT INTO f SELECT 'a ' || id FROM p
             INSERT INTO f (f) VALUES ('optimize')
@@ -106,8 +110,22 @@ static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_L
 
     private static final List<String> LITERALS = List.of("NULL", "3", "-2.5", "'now'", "'it''s'", "x'41'");
     private static final List<Object> VALUES = Arrays.asList(
-            null, 3, Long.MIN_VALUE, -0.0, Double.NaN, 0.1f, true, "", "now", "\u00e9\0\uD83D\uDE00", new byte[0], new byte[] {0, 65},
-            new BigDecimal("1.50"), new Timestamp(86_400_123), LocalDate.EPOCH, new UUID(1, 2));
+            null,
+            3,
+            Long.MIN_VALUE,
+            -0.0,
+            Double.NaN,
+            0.1f,
+            true,
+            "",
+            "now",
+            "\u00e9\0\uD83D\uDE00",
+            new byte[0],
+            new byte[] {0, 65},
+            new BigDecimal("1.50"),
+            new Timestamp(86_400_123),
+            LocalDate.EPOCH,
+            new UUID(1, 2));
 
     private final SplittableRandom random;
     private final boolean isComparable;
@@ -132,7 +150,9 @@ static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_L
     }
 
     String run(Connection first) throws SQLException {
-        List<Connection> all = isComparable ? List.of(first) : List.of(first, first, HandlerScope.current().newConnection());
+        List<Connection> all = isComparable
+                ? List.of(first)
+                : List.of(first, first, HandlerScope.current().newConnection());
         TestStore.rows(first, "INSERT INTO log VALUES (0)"); // sets the last row id
         for (int left = random.nextInt(30); left > 0; left--) {
             attempt(() -> call(pick(all)));
@@ -149,7 +169,7 @@ static final String FAILURES = "FOREIGN KEY|temporary table|uncommitted|SQLITE_L
             step.run();
         } catch (SQLException e) {
             String message = e.getMessage().toLowerCase(Locale.ROOT); // Pando changes the case of a savepoint's name
-note(e.getClass().getSimpleName() + " " + e.getErrorCode() + " " + message);
+            note(e.getClass().getSimpleName() + " " + e.getErrorCode() + " " + message);
         }
     }
 
@@ -162,7 +182,8 @@ note(e.getClass().getSimpleName() + " " + e.getErrorCode() + " " + message);
             case 3 -> db.rollback();
             case 4 -> savepoints.add(db.setSavepoint("s" + savepoints.size()));
             case 5 -> endSavepoint(db);
-            case 6 -> noteRows(unfinished.isEmpty() ? db.getMetaData().getColumns(null, null, "x", "%") : pick(unfinished));
+            case 6 ->
+                noteRows(unfinished.isEmpty() ? db.getMetaData().getColumns(null, null, "x", "%") : pick(unfinished));
             default -> runSql(db);
         }
     }
@@ -264,7 +285,13 @@ note(e.getClass().getSimpleName() + " " + e.getErrorCode() + " " + message);
             while (result.next()) {
                 StringBuilder row = new StringBuilder("row " + result.getRow());
                 for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
-                    Object[] views = {result.getMetaData().getColumnLabel(i), result.getObject(i), result.wasNull(), result.getLong(i), result.getString(i)};
+                    Object[] views = {
+                        result.getMetaData().getColumnLabel(i),
+                        result.getObject(i),
+                        result.wasNull(),
+                        result.getLong(i),
+                        result.getString(i)
+                    };
                     row.append(Arrays.deepToString(views));
                 }
                 note(row);

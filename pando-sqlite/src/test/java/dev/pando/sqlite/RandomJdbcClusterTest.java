@@ -31,7 +31,8 @@ class RandomJdbcClusterTest {
 
     record Dump() implements Query<String> {}
 
-    private static final Service SERVICE = Service.named("jdbc").command("run", Run.class).query("dump", Dump.class);
+    private static final Service SERVICE =
+            Service.named("jdbc").command("run", Run.class).query("dump", Dump.class);
 
     static int[] seeds() {
         return Sweep.seeds(4, 1);
@@ -42,11 +43,17 @@ class RandomJdbcClusterTest {
     void resultsEqualThePlainDriversAndEveryMemberHasTheRowsThatTheHandlerSaw(int seed) throws Exception {
         RaftOptions options = SERVICE.transactional(Sqlite.schema(JdbcScript.SCHEMA))
                 .handlerTimeout(RealClock.TIMEOUT)
-                .onCommand(Run.class, (db, run) -> new Seen(new JdbcScript(run.seed(), run.isComparable()).run(db), RecordedPair.dump(db)))
+                .onCommand(
+                        Run.class,
+                        (db, run) ->
+                                new Seen(new JdbcScript(run.seed(), run.isComparable()).run(db), RecordedPair.dump(db)))
                 .onQuery(Dump.class, (db, dump) -> RecordedPair.dump(db))
-                .register(Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).segmentBytes(1 << 20));
+                .register(Raft.options()
+                        .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                        .segmentBytes(1 << 20));
         SplittableRandom random = new SplittableRandom(seed);
-        try (TestCluster cluster = TestCluster.start(options); Connection plain = JdbcScript.openPlain()) {
+        try (TestCluster cluster = TestCluster.start(options);
+                Connection plain = JdbcScript.openPlain()) {
             ServiceClient client = SERVICE.of(cluster.newClient());
             Map<Long, CompletableFuture<Seen>> calls = new LinkedHashMap<>();
             random.longs(40).forEach(script -> calls.put(script, client.submitAsync(new Run(script, true))));
@@ -58,7 +65,9 @@ class RandomJdbcClusterTest {
                 cluster.member(i).compactAsync().join();
                 String rows = runIncomparable(client, random);
                 cluster.restart(cluster.member(i));
-                assertThat(cluster.members()).map(member -> SERVICE.of(member).read(new Dump())).containsOnly(rows);
+                assertThat(cluster.members())
+                        .map(member -> SERVICE.of(member).read(new Dump()))
+                        .containsOnly(rows);
             }
         }
     }

@@ -33,11 +33,13 @@ class RandomJdbcTest {
     @MethodSource("seeds")
     void resultsAndRowsEqualThoseOfThePlainDriver(int seed) throws Exception {
         SplittableRandom random = new SplittableRandom(seed);
-        try (RecordedPair pair = new RecordedPair(dir, JdbcScript.SCHEMA); Connection plain = JdbcScript.openPlain()) {
+        try (RecordedPair pair = new RecordedPair(dir, JdbcScript.SCHEMA);
+                Connection plain = JdbcScript.openPlain()) {
             for (int i = 0; i < HANDLERS; i++) {
                 long script = random.nextLong();
                 String expected = new JdbcScript(script, true).run(plain);
-                pair.evaluate(db -> assertThat(new JdbcScript(script, true).run(db)).isEqualTo(expected));
+                pair.evaluate(
+                        db -> assertThat(new JdbcScript(script, true).run(db)).isEqualTo(expected));
                 disturb(pair, random);
             }
             pair.replicate();
@@ -65,7 +67,10 @@ class RandomJdbcTest {
                 disturb(pair, random);
             }
             pair.replicate();
-            assertThat(seen).hasSizeGreaterThan(HANDLERS / 4).last().isEqualTo(RecordedPair.read(pair.leader, RecordedPair::dump));
+            assertThat(seen)
+                    .hasSizeGreaterThan(HANDLERS / 4)
+                    .last()
+                    .isEqualTo(RecordedPair.read(pair.leader, RecordedPair::dump));
         }
     }
 
@@ -77,9 +82,10 @@ class RandomJdbcTest {
         } else if (choice < 3) {
             pair.attempt.checksLeft = random.nextInt(600);
             assertThatThrownBy(() -> pair.evaluate(db -> {
-                new JdbcScript(random.nextLong(), false).run(db);
-                throw new IOException("declined");
-            })).hasMessageFindingMatch("declined|cancelled|SQLITE_LOCKED");
+                        new JdbcScript(random.nextLong(), false).run(db);
+                        throw new IOException("declined");
+                    }))
+                    .hasMessageFindingMatch("declined|cancelled|SQLITE_LOCKED");
         }
     }
 }

@@ -89,10 +89,12 @@ class RecordedConnectionsTest extends RecordedFixture {
             Statement statement = db.createStatement();
             statement.setQueryTimeout(1);
             statement.cancel();
-            statement.executeUpdate("PRAGMA busy_timeout=5; PRAGMA synchronous=FULL; PRAGMA cache_size(-9); PRAGMA optimize;"
-                    + " PRAGMA query_only=1; PRAGMA wal_checkpoint(FULL); PRAGMA locking_mode='EXCLUSIVE'; VACUUM");
+            statement.executeUpdate(
+                    "PRAGMA busy_timeout=5; PRAGMA synchronous=FULL; PRAGMA cache_size(-9); PRAGMA optimize;"
+                            + " PRAGMA query_only=1; PRAGMA wal_checkpoint(FULL); PRAGMA locking_mode='EXCLUSIVE'; VACUUM");
             assertThat(rows(db, "PRAGMA journal_mode = DELETE")).isEqualTo("wal");
-            assertThat(rows(db, "PRAGMA foreign_keys = OFF", "PRAGMA foreign_keys")).isEqualTo("1");
+            assertThat(rows(db, "PRAGMA foreign_keys = OFF", "PRAGMA foreign_keys"))
+                    .isEqualTo("1");
             fails(db, "PRAGMA case_sensitive_like = ON", "cannot turn on");
             fails(db, "PRAGMA foreign_keys = ON " + insert(2), "syntax error");
             rows(db, insert("'a' LIKE 'A'"));
@@ -106,8 +108,18 @@ class RecordedConnectionsTest extends RecordedFixture {
             PreparedStatement statement = db.prepareStatement("SELECT ?");
             ResultSet result = statement.executeQuery();
             ResultSet tables = db.getMetaData().getTables(null, null, "t", null);
-            assertThat(List.of(db.unwrap(Connection.class), result.getStatement().getConnection(), db.getMetaData().getConnection(), statement.getGeneratedKeys().getStatement().getConnection())).containsOnly(db);
-            assertThat(List.of(statement.getMetaData(), statement.getParameterMetaData(), result.getMetaData(), tables.getMetaData())).noneMatch(view -> view instanceof Statement || view instanceof ResultSet);
+            assertThat(List.of(
+                            db.unwrap(Connection.class),
+                            result.getStatement().getConnection(),
+                            db.getMetaData().getConnection(),
+                            statement.getGeneratedKeys().getStatement().getConnection()))
+                    .containsOnly(db);
+            assertThat(List.of(
+                            statement.getMetaData(),
+                            statement.getParameterMetaData(),
+                            result.getMetaData(),
+                            tables.getMetaData()))
+                    .noneMatch(view -> view instanceof Statement || view instanceof ResultSet);
             assertThat(tables.getStatement()).isNull();
             assertThatThrownBy(() -> db.unwrap(SQLiteConnection.class)).hasMessageContaining("plain JDBC");
         });
@@ -118,7 +130,9 @@ class RecordedConnectionsTest extends RecordedFixture {
         AtomicReference<PreparedStatement> kept = new AtomicReference<>();
         pair.evaluate(db -> {
             kept.set(db.prepareStatement(insert(1)));
-            Throwable thrown = CompletableFuture.supplyAsync(() -> catchThrowable(kept.get()::execute), task -> new Thread(task).start()).join();
+            Throwable thrown = CompletableFuture.supplyAsync(
+                            () -> catchThrowable(kept.get()::execute), task -> new Thread(task).start())
+                    .join();
             assertThat(thrown).hasMessageContaining("own thread");
         });
         pair.evaluate(db -> assertThatThrownBy(kept.get()::execute).hasMessageContaining("has returned"));

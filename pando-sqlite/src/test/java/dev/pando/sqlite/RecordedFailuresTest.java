@@ -41,30 +41,35 @@ class RecordedFailuresTest extends RecordedFixture {
 
     @Test
     void anExceptionAlsoUndoesWhatTheHandlerCommitted() throws Exception {
-        assertThat(failsAlone(attempt -> {}, db -> rows(db, "BEGIN", insert(7), "COMMIT", "nonsense"))).hasMessageContaining("syntax");
+        assertThat(failsAlone(attempt -> {}, db -> rows(db, "BEGIN", insert(7), "COMMIT", "nonsense")))
+                .hasMessageContaining("syntax");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT max(i) FROM n", "INSERT INTO t (v) SELECT max(i) FROM n"})
     void cancellingInterruptsARunningStatement(String sql) throws Exception {
-        assertThat(failsAlone(attempt -> attempt.checksLeft = 50, ignoringErrors(numbers(9_000_000) + sql))).hasMessage("cancelled");
+        assertThat(failsAlone(attempt -> attempt.checksLeft = 50, ignoringErrors(numbers(9_000_000) + sql)))
+                .hasMessage("cancelled");
     }
 
     @Test
     void oversizedChangesFailEvenIfTheHandlerCatchesTheError() throws Exception {
-        assertThat(failsAlone(attempt -> attempt.maxBytes = 100, ignoringErrors(insert("'" + "x".repeat(99) + "'")))).hasMessage("too large");
+        assertThat(failsAlone(attempt -> attempt.maxBytes = 100, ignoringErrors(insert("'" + "x".repeat(99) + "'"))))
+                .hasMessage("too large");
     }
 
     @Test
     void aFullDiskFailsOnlyTheCall() throws Exception {
         pair.leader.link.set("max_page_count = 50");
-        assertThat(failsAlone(attempt -> {}, ignoringErrors(insert("zeroblob(1000000)")))).hasMessageContaining("SQLITE_FULL");
+        assertThat(failsAlone(attempt -> {}, ignoringErrors(insert("zeroblob(1000000)"))))
+                .hasMessageContaining("SQLITE_FULL");
     }
 
     @Test
     void aCaughtStackOverflowLeavesNoWriteUnrecorded() throws Exception {
         pair.evaluate(db -> db.prepareStatement("DELETE FROM t").execute()); // loads the classes on an empty stack
-        assertThat(failsAlone(attempt -> {}, db -> insertOnAFullStack(db.prepareStatement(insert("NULL"))))).isInstanceOf(StackOverflowError.class);
+        assertThat(failsAlone(attempt -> {}, db -> insertOnAFullStack(db.prepareStatement(insert("NULL")))))
+                .isInstanceOf(StackOverflowError.class);
     }
 
     private static void insertOnAFullStack(PreparedStatement insert) throws SQLException {
@@ -89,12 +94,14 @@ class RecordedFailuresTest extends RecordedFixture {
     void corruptionFailsTheBatchEvenIfTheHandlerCatchesTheError() throws Exception {
         long offset = 4_096 * (pair.leader.link.count("SELECT rootpage FROM sqlite_schema WHERE name = 't'") - 1);
         pair.leader.close();
-        try (RandomAccessFile file = new RandomAccessFile(dir.resolve("leader/data.db").toFile(), "rw")) {
+        try (RandomAccessFile file =
+                new RandomAccessFile(dir.resolve("leader/data.db").toFile(), "rw")) {
             file.seek(offset);
             file.write(new byte[100]);
         }
         try (RecordedDatabase corrupt = RecordedPair.open(dir.resolve("leader"))) {
-            assertThatThrownBy(() -> corrupt.evaluate(pair.attempt, ignoringErrors(insert(1)))).isInstanceOf(CorruptStoreException.class);
+            assertThatThrownBy(() -> corrupt.evaluate(pair.attempt, ignoringErrors(insert(1))))
+                    .isInstanceOf(CorruptStoreException.class);
             assertThatThrownBy(corrupt::rollBack).isInstanceOf(CorruptStoreException.class);
         }
     }

@@ -26,7 +26,8 @@ class RecordedFilesTest extends RecordedFixture {
     private static final String FILL = numbers(500) + "INSERT INTO t (v) SELECT i || hex(zeroblob(2000)) FROM n";
 
     private static String text(String ascii) {
-        return "03" + HexFormat.of().toHexDigits((byte) ascii.length()) + HexFormat.of().formatHex(ascii.getBytes(UTF_8));
+        return "03" + HexFormat.of().toHexDigits((byte) ascii.length())
+                + HexFormat.of().formatHex(ascii.getBytes(UTF_8));
     }
 
     private String applied(String hex) throws Exception {
@@ -56,7 +57,10 @@ class RecordedFilesTest extends RecordedFixture {
 
     @Test
     void localTimeIsThatOfTheLeadersZone() throws Exception {
-        ProcessBuilder builder = ChildJvm.builder(List.of("-XX:TieredStopAtLevel=1"), OtherZone.class, dir.resolve("other").toString());
+        ProcessBuilder builder = ChildJvm.builder(
+                List.of("-XX:TieredStopAtLevel=1"),
+                OtherZone.class,
+                dir.resolve("other").toString());
         builder.environment().put("TZ", "XYZ-3:17");
         Process leader = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
         String changes = new String(leader.getInputStream().readAllBytes(), UTF_8);
@@ -79,15 +83,19 @@ class RecordedFilesTest extends RecordedFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"journal_mode = DELETE", "journal_mode = WAL", "auto_vacuum = INCREMENTAL", "encoding = 'UTF-16'"})
+    @ValueSource(
+            strings = {"journal_mode = DELETE", "journal_mode = WAL", "auto_vacuum = INCREMENTAL", "encoding = 'UTF-16'"
+            })
     void anImportedDatabaseShrinksAndKeepsItsRowIds(String setting) throws Exception {
-        Path imported = writeFile("PRAGMA " + setting + "; CREATE TABLE t (v);" + FILL + "; DELETE FROM t WHERE rowid < 9");
+        Path imported =
+                writeFile("PRAGMA " + setting + "; CREATE TABLE t (v);" + FILL + "; DELETE FROM t WHERE rowid < 9");
         try (RecordedDatabase database = RecordedPair.open(imported)) {
             byte[] changes = database.evaluate(pair.attempt, db -> rows(db, "DELETE FROM t WHERE rowid > 10"));
             database.rollBack();
             database.apply(changes, 0);
             database.endBatch();
-            assertThat(RecordedPair.<String>read(database, db -> rows(db, "SELECT rowid FROM t"))).isEqualTo("9 10");
+            assertThat(RecordedPair.<String>read(database, db -> rows(db, "SELECT rowid FROM t")))
+                    .isEqualTo("9 10");
             assertThat(bytesIn(imported)).isLessThan(100_000);
         }
     }
@@ -107,6 +115,8 @@ class RecordedFilesTest extends RecordedFixture {
     }
 
     private static long bytesIn(Path directory) {
-        return Arrays.stream(directory.toFile().listFiles()).mapToLong(File::length).sum();
+        return Arrays.stream(directory.toFile().listFiles())
+                .mapToLong(File::length)
+                .sum();
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.sqlite;
 import static dev.pando.sqlite.TestStore.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
@@ -186,21 +187,23 @@ class RecordedWritesTest extends RecordedFixture {
     void repairingOldViolationsExcusesNoLaterHandler() throws Exception {
         pair.migrate(DEFERRED + "; INSERT INTO c VALUES (1), (1)");
         // SQLite counts one violation and three repairs.
-assertThatThrownBy(() -> pair.evaluate("INSERT INTO c VALUES (1)", insert(1))).hasMessageContaining("FOREIGN KEY");
+        assertThatThrownBy(() -> pair.evaluate("INSERT INTO c VALUES (1)", insert(1)))
+                .hasMessageContaining("FOREIGN KEY");
         assertThatThrownBy(() -> pair.evaluate("INSERT INTO c VALUES (9)")).hasMessageContaining("FOREIGN KEY");
         pair.evaluate("DELETE FROM c");
         assertThat(pair.replicated("SELECT * FROM c")).isEmpty();
     }
 
     @Test
-void aRepairAfterDeferringHasBegunFailsNoCommit() throws Exception {
-pair.migrate(DEFERRED);
-// SQLite counts the violation and its repair separately. Whether that passes depends on its version.
-Throwable thrown = catchThrowable(() -> pair.evaluate("INSERT INTO c VALUES (1)", "PRAGMA defer_foreign_keys = ON", insert(1)));
-assertThat(pair.replicated("SELECT * FROM c")).isEqualTo(thrown == null ? "1" : "");
-}
+    void aRepairAfterDeferringHasBegunFailsNoCommit() throws Exception {
+        pair.migrate(DEFERRED);
+        // SQLite counts the violation and its repair separately. Whether that passes depends on its version.
+        Throwable thrown = catchThrowable(
+                () -> pair.evaluate("INSERT INTO c VALUES (1)", "PRAGMA defer_foreign_keys = ON", insert(1)));
+        assertThat(pair.replicated("SELECT * FROM c")).isEqualTo(thrown == null ? "1" : "");
+    }
 
-@Test
+    @Test
     void deferringForeignKeysEndsWithTheHandler() throws Exception {
         pair.migrate("CREATE TABLE c (p REFERENCES t)");
         pair.evaluate("PRAGMA defer_foreign_keys = ON", "INSERT INTO c VALUES (1)", insert(1));
@@ -286,7 +289,7 @@ assertThat(pair.replicated("SELECT * FROM c")).isEqualTo(thrown == null ? "1" : 
         pair.evaluate(db -> {
             fails(db, "DELETE FROM 'pando_records'", "belongs to Pando");
             fails(db, "CREATE TABLE pando_chunks (v)", "belongs to Pando");
-fails(db, "DROP TABLE main.[PANDO_records]", "belongs to Pando");
+            fails(db, "DROP TABLE main.[PANDO_records]", "belongs to Pando");
             fails(db, "CREATE TABLE 'pando_local'.x (v)", "belongs to Pando");
             fails(db, "CREATE TRIGGER g AFTER INSERT ON t BEGIN DELETE FROM pando_records; END", "belongs to Pando");
             fails(db, insert("(SELECT * FROM pragma_page_count)"), "differs between members");

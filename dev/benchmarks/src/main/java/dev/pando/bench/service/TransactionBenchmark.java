@@ -24,82 +24,99 @@ import java.util.concurrent.atomic.LongAdder;
  * passes it.
  */
 public final class TransactionBenchmark {
-private static final int ROUNDS = Integer.getInteger("rounds", 3);
-private static final int TURN_SECONDS = Integer.getInteger("turn", 4);
-private static final int WARM_UP_SECONDS = Integer.getInteger("warmUp", 30);
-private static final int HEAP_SAMPLES = Integer.getInteger("heapSamples", 10);
-private static final int MANY_CALLERS = 64;
-private static final int SLOW_HANDLER_MS = 5;
-private static final int CALLS_PER_MS = 10;
+    private static final int ROUNDS = Integer.getInteger("rounds", 3);
+    private static final int TURN_SECONDS = Integer.getInteger("turn", 4);
+    private static final int WARM_UP_SECONDS = Integer.getInteger("warmUp", 30);
+    private static final int HEAP_SAMPLES = Integer.getInteger("heapSamples", 10);
+    private static final int MANY_CALLERS = 64;
+    private static final int SLOW_HANDLER_MS = 5;
+    private static final int CALLS_PER_MS = 10;
 
-private static final Sqlite DATABASE = Sqlite.schema(SqliteBenchmark.SCHEMA);
-private static final Service SERVICE = Service.named("notes").command("insert", Insert.class);
+    private static final Sqlite DATABASE = Sqlite.schema(SqliteBenchmark.SCHEMA);
+    private static final Service SERVICE = Service.named("notes").command("insert", Insert.class);
 
-private TransactionBenchmark() {}
+    private TransactionBenchmark() {}
 
-public static void main(String[] args) throws Exception {
-Path scratch = Path.of(args[0]);
-try (ThreeMembers onStore = start(scratch, SERVICE.onStore(DATABASE));
-ThreeMembers transactional = start(scratch, SERVICE.transactional(DATABASE))) {
-compare(insertInto(onStore), insertInto(transactional));
-}
-Handlers<Connection, Connection> slow = SERVICE.transactional(DATABASE).onCommand(Insert.class, (db, insert) -> {
-Thread.sleep(SLOW_HANDLER_MS);
-return SqliteBenchmark.insert(db, insert);
-});
-try (ThreeMembers members = new ThreeMembers(scratch, slow.register(Raft.options()))) {
-overload(SERVICE.of(members.leader()));
-}
-}
+    public static void main(String[] args) throws Exception {
+        Path scratch = Path.of(args[0]);
+        try (ThreeMembers onStore = start(scratch, SERVICE.onStore(DATABASE));
+                ThreeMembers transactional = start(scratch, SERVICE.transactional(DATABASE))) {
+            compare(insertInto(onStore), insertInto(transactional));
+        }
+        Handlers<Connection, Connection> slow = SERVICE.transactional(DATABASE)
+                .onCommand(Insert.class, (db, insert) -> {
+                    Thread.sleep(SLOW_HANDLER_MS);
+                    return SqliteBenchmark.insert(db, insert);
+                });
+        try (ThreeMembers members = new ThreeMembers(scratch, slow.register(Raft.options()))) {
+            overload(SERVICE.of(members.leader()));
+        }
+    }
 
-private static ThreeMembers start(Path scratch, Handlers<Connection, Connection> handlers) throws IOException {
-return new ThreeMembers(scratch, handlers.onCommand(Insert.class, SqliteBenchmark::insert).register(Raft.options()));
-}
+    private static ThreeMembers start(Path scratch, Handlers<Connection, Connection> handlers) throws IOException {
+        return new ThreeMembers(
+                scratch,
+                handlers.onCommand(Insert.class, SqliteBenchmark::insert).register(Raft.options()));
+    }
 
-private static Callable<Integer> insertInto(ThreeMembers members) {
-ServiceClient service = SERVICE.of(members.leader());
-return () -> service.submit(NOTE);
-}
+    private static Callable<Integer> insertInto(ThreeMembers members) {
+        ServiceClient service = SERVICE.of(members.leader());
+        return () -> service.submit(NOTE);
+    }
 
-private static void compare(Callable<?> onStore, Callable<?> transactional) throws Exception {
-for (int second = 0; second < WARM_UP_SECONDS; second++) {
-int callers = second % 3 == 2 ? 1 : MANY_CALLERS;
-rateOf(onStore, callers, 1);
-rateOf(transactional, callers, 1);
-}
-System.out.println("Inserts a second on three members.");
-System.out.println("callers  onStore  transactional  ratio");
-for (int callers : new int[] {MANY_CALLERS, 1}) {
-for (int round = 0; round < ROUNDS; round++) {
-double everywhere = rateOf(onStore, callers, TURN_SECONDS);
-double onLeader = rateOf(transactional, callers, TURN_SECONDS);
-System.out.printf(Locale.ROOT, "%7d  %,7.0f  %,13.0f  %5.2f%n", callers, everywhere, onLeader, onLeader / everywhere);
-}
-}
-}
+    private static void compare(Callable<?> onStore, Callable<?> transactional) throws Exception {
+        for (int second = 0; second < WARM_UP_SECONDS; second++) {
+            int callers = second % 3 == 2 ? 1 : MANY_CALLERS;
+            rateOf(onStore, callers, 1);
+            rateOf(transactional, callers, 1);
+        }
+        System.out.println("Inserts a second on three members.");
+        System.out.println("callers  onStore  transactional  ratio");
+        for (int callers : new int[] {MANY_CALLERS, 1}) {
+            for (int round = 0; round < ROUNDS; round++) {
+                double everywhere = rateOf(onStore, callers, TURN_SECONDS);
+                double onLeader = rateOf(transactional, callers, TURN_SECONDS);
+                System.out.printf(
+                        Locale.ROOT,
+                        "%7d  %,7.0f  %,13.0f  %5.2f%n",
+                        callers,
+                        everywhere,
+                        onLeader,
+                        onLeader / everywhere);
+            }
+        }
+    }
 
-private static void overload(ServiceClient service) throws InterruptedException {
-System.out.printf(Locale.ROOT, "Calls of 1 KB that do not wait for a handler of %d ms.%n", SLOW_HANDLER_MS);
-System.out.println("seconds  submitted  succeeded   failed  live heap, MB");
-Insert insert = new Insert("x".repeat(1_000));
-LongAdder succeeded = new LongAdder();
-LongAdder failed = new LongAdder();
-long submitted = 0;
-for (int sample = 1; sample <= HEAP_SAMPLES; sample++) {
-long startNanos = System.nanoTime();
-while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(TURN_SECONDS)) {
-var unused = service.submitAsync(insert).whenComplete((result, error) -> (error == null ? succeeded : failed).increment());
-submitted++;
-if (submitted % CALLS_PER_MS == 0) {
-Thread.sleep(1);
-}
-}
-System.out.printf(Locale.ROOT, "%7d  %,9d  %,9d  %,7d  %13.1f%n", sample * TURN_SECONDS, submitted, succeeded.sum(), failed.sum(), liveHeapBytes() / 1e6);
-}
-}
+    private static void overload(ServiceClient service) throws InterruptedException {
+        System.out.printf(Locale.ROOT, "Calls of 1 KB that do not wait for a handler of %d ms.%n", SLOW_HANDLER_MS);
+        System.out.println("seconds  submitted  succeeded   failed  live heap, MB");
+        Insert insert = new Insert("x".repeat(1_000));
+        LongAdder succeeded = new LongAdder();
+        LongAdder failed = new LongAdder();
+        long submitted = 0;
+        for (int sample = 1; sample <= HEAP_SAMPLES; sample++) {
+            long startNanos = System.nanoTime();
+            while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(TURN_SECONDS)) {
+                var unused = service.submitAsync(insert)
+                        .whenComplete((result, error) -> (error == null ? succeeded : failed).increment());
+                submitted++;
+                if (submitted % CALLS_PER_MS == 0) {
+                    Thread.sleep(1);
+                }
+            }
+            System.out.printf(
+                    Locale.ROOT,
+                    "%7d  %,9d  %,9d  %,7d  %13.1f%n",
+                    sample * TURN_SECONDS,
+                    submitted,
+                    succeeded.sum(),
+                    failed.sum(),
+                    liveHeapBytes() / 1e6);
+        }
+    }
 
-private static long liveHeapBytes() {
-System.gc();
-return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-}
+    private static long liveHeapBytes() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
 }
