@@ -10,20 +10,18 @@ import java.util.Arrays;
  *
  * @param targetVersion the version up to which further migrations follow
  * @param dateMs the time that SQL's clock has shown
- * @param hasForeignKeys whether the statements ran with foreign keys on
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record MigrationEffect(MigrationHistory.Row row, int targetVersion, long dateMs, boolean hasForeignKeys, byte[] statements) {
+record MigrationEffect(MigrationHistory.Row row, int targetVersion, long dateMs, byte[] statements) {
     byte[] encode() {
         byte[] file = row.file().getBytes(UTF_8);
-        return ByteBuffer.allocate(3 * Integer.BYTES + 2 * Long.BYTES + 1 + file.length + statements.length)
+        return ByteBuffer.allocate(3 * Integer.BYTES + 2 * Long.BYTES + file.length + statements.length)
                 .putInt(row.version())
                 .putLong(row.checksum())
                 .putInt(file.length)
                 .put(file)
                 .putInt(targetVersion)
                 .putLong(dateMs)
-                .put((byte) (hasForeignKeys ? 1 : 0))
                 .put(statements)
                 .array();
     }
@@ -36,18 +34,12 @@ record MigrationEffect(MigrationHistory.Row row, int targetVersion, long dateMs,
         in.get(file);
         int targetVersion = in.getInt();
         long dateMs = in.getLong();
-        boolean hasForeignKeys = in.get() != 0;
         byte[] statements = Arrays.copyOfRange(encoded, in.position(), encoded.length);
         MigrationHistory.Row row = new MigrationHistory.Row(version, checksum, new String(file, UTF_8));
-        return new MigrationEffect(row, targetVersion, dateMs, hasForeignKeys, statements);
+        return new MigrationEffect(row, targetVersion, dateMs, statements);
     }
 
     void applyTo(RecordedDatabase database) {
-        if (!hasForeignKeys) {
-            database.applyAlone(statements, dateMs);
-        } else if (statements.length > 0) {
-            database.apply(statements, dateMs);
-            database.endBatch();
-        }
+        database.applyAlone(statements, dateMs);
     }
 }

@@ -44,13 +44,17 @@ final class MigrationRun implements Attempt {
     MigrationEffect evaluate(int version, DeclaredMigration migration, int targetVersion) throws Exception {
         MigrationHistory.Row row = MigrationHistory.Row.of(version, migration);
         Sqlite.Migration code = migration.code();
+        if (!database.enforcesForeignKeys) {
+            byte[] statements = database.evaluateAlone(this, connection -> run(code, connection));
+            return new MigrationEffect(row, targetVersion, dateMs, statements);
+        }
         boolean isFirst = !MigrationHistory.hasApplicationTables(database.link);
         boolean mayCascade = code instanceof Script script && script.allowsForeignKeys;
         boolean mustCascade = mayCascade && ((Script) code).turnsForeignKeysOn;
         if (!mustCascade) {
             byte[] statements = database.evaluateAlone(this, connection -> runAndCheck(code, connection));
             if (violating.isEmpty() || isFirst) { // like an import, a dump may bring violations with it
-                return new MigrationEffect(row, targetVersion, dateMs, /* hasForeignKeys= */ false, statements);
+                return new MigrationEffect(row, targetVersion, dateMs, statements);
             }
         }
         if (!mayCascade) {
@@ -59,7 +63,7 @@ final class MigrationRun implements Attempt {
         }
         try {
             byte[] statements = database.evaluate(this, connection -> run(code, connection));
-            return new MigrationEffect(row, targetVersion, dateMs, /* hasForeignKeys= */ true, statements);
+            return new MigrationEffect(row, targetVersion, dateMs, statements);
         } finally {
             database.rollBack();
         }
@@ -71,7 +75,9 @@ final class MigrationRun implements Attempt {
         run(code, connection);
         Map<String, Long> after = countViolations();
         if (sum(after) > sum(before)) {
-            after.keySet().stream().filter(table -> after.getOrDefault(table, 0L) > before.getOrDefault(table, 0L)).forEach(violating::add);
+            after.keySet().stream()
+                    .filter(table -> after.getOrDefault(table, 0L) > before.getOrDefault(table, 0L))
+                    .forEach(violating::add);
         }
     }
 
@@ -82,8 +88,10 @@ final class MigrationRun implements Attempt {
     private Map<String, Long> countViolations() {
         Link link = database.link;
         Map<String, Long> counts = new HashMap<>();
-        for (String table : link.query("SELECT name FROM sqlite_schema WHERE type = 'table'", row -> row.getString(1))) {
-            try (PreparedStatement check = link.connection.prepareStatement("SELECT count(*) FROM pragma_foreign_key_check(?)")) {
+        for (String table :
+                link.query("SELECT name FROM sqlite_schema WHERE type = 'table'", row -> row.getString(1))) {
+            try (PreparedStatement check =
+                    link.connection.prepareStatement("SELECT count(*) FROM pragma_foreign_key_check(?)")) {
                 check.setString(1, table);
                 counts.put(table, check.executeQuery().getLong(1));
             } catch (SQLException e) {

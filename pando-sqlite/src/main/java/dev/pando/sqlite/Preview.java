@@ -36,10 +36,10 @@ final class Preview implements AutoCloseable {
     /** Why the first remaining migration has failed; null if it has not. */
     private @Nullable Throwable failure;
 
-    Preview(MachineContext context, NavigableMap<Integer, DeclaredMigration> declared) {
+    Preview(MachineContext context, NavigableMap<Integer, DeclaredMigration> declared, boolean enforcesForeignKeys) {
         directory = context.directory();
         deleteFiles(directory); // an imported directory may have those of another member
-        database = new RecordedDatabase(context, SqliteStore.PREVIEW_FILE);
+        database = new RecordedDatabase(context, SqliteStore.PREVIEW_FILE, enforcesForeignKeys);
         history = new MigrationHistory(database.link);
         remaining = new TreeMap<>(declared);
     }
@@ -49,8 +49,9 @@ final class Preview implements AutoCloseable {
         runWhile(next -> next.getKey() <= version && next.getValue().code() instanceof Script);
         List<String> missing = SqliteStore.missingColumns(database.link, imported);
         if (history.last() == version && !missing.isEmpty()) {
-            throw new IllegalArgumentException("The database lacks the columns " + missing + ", so it is not at version "
-                    + version + ". Name the last migration that it has in Sqlite.importedAt().");
+            throw new IllegalArgumentException(
+                    "The database lacks the columns " + missing + ", so it is not at version " + version
+                            + ". Name the last migration that it has in Sqlite.importedAt().");
         }
     }
 
@@ -96,7 +97,8 @@ final class Preview implements AutoCloseable {
     }
 
     private static IllegalStateException invalid(String name, Throwable cause) {
-        return new IllegalStateException(name + " is invalid: " + cause.getMessage() + ". Correct it, and start again.", cause);
+        return new IllegalStateException(
+                name + " is invalid: " + cause.getMessage() + ". Correct it, and start again.", cause);
     }
 
     /** Returns the database with all migrations that succeed. Only this method runs migrations in Java. */

@@ -5,6 +5,7 @@ import dev.pando.MachineContext;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
+import dev.pando.sqlite.internal.changes.ChangesReader;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Set;
@@ -22,6 +23,9 @@ final class RecordedDatabase implements AutoCloseable {
     /** The writing connection. What runs directly on it is neither checked nor recorded. */
     final Link link;
 
+    /** Whether this release evaluates commands with foreign keys on. Applied changes bring their own setting. */
+    final boolean enforcesForeignKeys;
+
     /** Separate from the writer's, so that an I/O error in a query or a checkpoint fails only that. */
     private final Links readerLinks;
 
@@ -31,7 +35,8 @@ final class RecordedDatabase implements AutoCloseable {
     private final Readers readers;
     private final Checkpoints checkpoints;
 
-    RecordedDatabase(MachineContext context, String fileName) {
+    RecordedDatabase(MachineContext context, String fileName, boolean enforcesForeignKeys) {
+        this.enforcesForeignKeys = enforcesForeignKeys;
         Path file = context.directory().resolve(fileName);
         Links writerLinks = new Links(context);
         context.closeIfFactoryFails(writerLinks);
@@ -47,11 +52,13 @@ final class RecordedDatabase implements AutoCloseable {
 
     byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
         commitApplied();
+        useForeignKeys(enforcesForeignKeys);
         return batch.evaluate(attempt, handler);
     }
 
     <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
         commitApplied();
+        useForeignKeys(enforcesForeignKeys);
         boolean isAlone = !batch.isOpen();
         try {
             return batch.inspect(attempt, lookup);
@@ -62,16 +69,15 @@ final class RecordedDatabase implements AutoCloseable {
         }
     }
 
-    /** Evaluates work with foreign keys off, and rolls it back. SQLite ignores that setting inside a transaction. */
+    /** Evaluates work with foreign keys off, and rolls it back. */
     byte[] evaluateAlone(Attempt attempt, EffectStore.Update<Connection> work) throws Exception {
         requireNoEvaluation();
         commitApplied();
-        link.set("foreign_keys = OFF");
+        useForeignKeys(false);
         try {
             return batch.evaluate(attempt, work);
         } finally {
             batch.rollBack();
-            link.set("foreign_keys = ON");
         }
     }
 
@@ -81,17 +87,23 @@ final class RecordedDatabase implements AutoCloseable {
     }
 
     void apply(byte[] changes, long dateMs) {
+        useForeignKeys(new ChangesReader(changes).hasForeignKeys());
         beginApplying();
         engine.replay(changes, dateMs);
     }
 
-    /** Applies and commits the result of {@link #evaluateAlone}. */
+    /** Applies and commits the changes of a migration, which may be empty. */
     void applyAlone(byte[] changes, long dateMs) {
-        commitApplied();
-        link.set("foreign_keys = OFF");
         apply(changes, dateMs);
         commitApplied();
-        link.set("foreign_keys = ON");
+    }
+
+    private void useForeignKeys(boolean isOn) {
+        if (engine.hasForeignKeys() != isOn) {
+            requireNoEvaluation();
+            commitApplied(); // SQLite ignores the setting inside a transaction
+            engine.useForeignKeys(isOn);
+        }
     }
 
     Records records() {

@@ -45,12 +45,17 @@ final class RecordedFunctions {
         for (String name : Functions.OF_PROCESS) {
             Body body = name.equals("total_changes")
                     ? arguments -> recordNext(counters.total())
-                    : arguments -> record(name, arguments);
+                    : (List<@Nullable Object> arguments) -> record(name, arguments);
             define(link, name, name.startsWith("sqlite_compileoption") ? 1 : 0, 0, body);
         }
         for (String name : Functions.OF_TIME) {
             int arity = name.equals("timediff") ? 2 : Functions.ANY_ARGUMENTS;
-            define(link, name, arity, SqlFunction.FLAG_DETERMINISTIC, arguments -> time(name, arguments));
+            define(
+                    link,
+                    name,
+                    arity,
+                    SqlFunction.FLAG_DETERMINISTIC,
+                    (List<@Nullable Object> arguments) -> time(name, arguments));
         }
         CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, 0, arguments -> callOriginal(name, now())));
     }

@@ -26,14 +26,19 @@ final class RecordedMigrations implements AutoCloseable {
 
     private OptionalInt next;
 
-    RecordedMigrations(MachineContext context, RecordedDatabase database, NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt) {
+    RecordedMigrations(
+            MachineContext context,
+            RecordedDatabase database,
+            NavigableMap<Integer, DeclaredMigration> declared,
+            OptionalInt importedAt) {
         this.database = database;
         this.declared = declared;
-        boolean isImported = !MigrationHistory.existsIn(database.link) && MigrationHistory.hasApplicationTables(database.link);
+        boolean isImported =
+                !MigrationHistory.existsIn(database.link) && MigrationHistory.hasApplicationTables(database.link);
         history = new MigrationHistory(database.link);
         chunks = new MigrationChunks(database.link);
         if (isImported || history.isInitializing() || history.last() < declared.lastKey()) {
-            Preview scratch = new Preview(context, declared);
+            Preview scratch = new Preview(context, declared, database.enforcesForeignKeys);
             if (isImported) {
                 adoptImport(importedAt, scratch);
             }
@@ -60,8 +65,9 @@ final class RecordedMigrations implements AutoCloseable {
     private void adoptImport(OptionalInt importedAt, Preview scratch) {
         boolean isFolder = !declared.containsKey(0);
         if (isFolder && importedAt.isEmpty()) {
-            throw new IllegalArgumentException("Name the last migration that the database has, as in"
-                    + " Sqlite.migrations(...).importedAt(\"" + declared.lastEntry().getValue().file() + "\").");
+            throw new IllegalArgumentException(
+                    "Name the last migration that the database has, as in" + " Sqlite.migrations(...).importedAt(\""
+                            + declared.lastEntry().getValue().file() + "\").");
         }
         if (isFolder || history.last() < 0) {
             int version = importedAt.orElse(0);
@@ -93,9 +99,10 @@ final class RecordedMigrations implements AutoCloseable {
         int version = next.orElseThrow();
         DeclaredMigration migration = Objects.requireNonNull(declared.get(version));
         if (version <= history.last()) {
-            throw new IllegalStateException(migration.describe(version) + " is out of order: the database is at version "
-                    + history.last() + ", and has " + history.describe(version) + " as version " + version
-                    + ". Keep each applied migration in its place, and add new ones at the end.");
+            throw new IllegalStateException(
+                    migration.describe(version) + " is out of order: the database is at version "
+                            + history.last() + ", and has " + history.describe(version) + " as version " + version
+                            + ". Keep each applied migration in its place, and add new ones at the end.");
         }
         int lastDue = Objects.requireNonNullElse(declared.floorKey(targetVersion), version);
         try {

@@ -20,7 +20,9 @@ final class RecordedStore implements EffectStore<Connection, Connection> {
     private final RecordedDatabase database;
     private final RecordedMigrations migrations;
 
-    record Provider(NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt) implements StoreProvider<Connection, Connection> {
+    record Provider(
+            NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt, boolean enforcesForeignKeys)
+            implements StoreProvider<Connection, Connection> {
         @Override
         public int lastMigration() {
             return declared.lastKey();
@@ -29,7 +31,7 @@ final class RecordedStore implements EffectStore<Connection, Connection> {
         @Override
         public RecordedStore open(MachineContext context) {
             SqliteStore.requireOwnFiles(context);
-            RecordedDatabase database = new RecordedDatabase(context, SqliteStore.FILE);
+            RecordedDatabase database = new RecordedDatabase(context, SqliteStore.FILE, enforcesForeignKeys);
             return new RecordedStore(database, new RecordedMigrations(context, database, declared, importedAt));
         }
     }

@@ -37,7 +37,7 @@ final class Recorder extends QueryBackend {
     /** Begins a new transaction with the state before this handler. */
     private final Runnable restart;
 
-    private final Changes changes = new Changes();
+    private final Changes changes;
     private final Inputs ofReads;
 
     /** The size of the changes at each savepoint, by depth. */
@@ -58,6 +58,7 @@ final class Recorder extends QueryBackend {
         this.attempt = attempt;
         this.isReadOnly = isReadOnly;
         this.restart = restart;
+        this.changes = new Changes(engine.hasForeignKeys());
         this.ofReads = new Inputs(attempt::random);
     }
 
@@ -111,7 +112,9 @@ final class Recorder extends QueryBackend {
             return super.write(statement, values, rollBack);
         }
         SchemaFacts facts = engine.schema.facts();
-        mayHaveDeferred |= facts.hasDeferredKeys() || isDeferring();
+        if (engine.hasForeignKeys()) {
+            mayHaveDeferred |= facts.hasDeferredKeys() || isDeferring();
+        }
         engine.control("SAVEPOINT pando_statement");
         Backend.Result result;
         try {

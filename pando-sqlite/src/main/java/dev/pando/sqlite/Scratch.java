@@ -43,7 +43,7 @@ final class Scratch {
      */
     void checkNoSurplus() throws SQLException {
         writer.run("REPLACE INTO pando_local.pando_reset VALUES (0, 1, -1)");
-        if (!isViolated() && writer.count("PRAGMA foreign_keys") == 1) {
+        if (!isViolated()) {
             throw violation();
         }
         writer.run("DELETE FROM pando_local.pando_reset");

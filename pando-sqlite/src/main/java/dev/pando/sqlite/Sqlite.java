@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @apiNote Application API.
  * @since 0.5
  */
-public final class Sqlite implements TransactionalStore<Connection, Connection>, Function<MachineContext, Store<Connection, Connection>> {
+public final class Sqlite
+        implements TransactionalStore<Connection, Connection>, Function<MachineContext, Store<Connection, Connection>> {
     /** The migrations with a stated version. The schema has version 0. */
     private final NavigableMap<Integer, DeclaredMigration> numbered;
 
@@ -42,16 +43,23 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
     /** The argument of {@link #importedAt}; null if it was not called. */
     private final @Nullable String lastImported;
 
+    private final boolean enforcesForeignKeys;
+
     /** A migration in Java, which follows the rules for the handler of a command. */
     @FunctionalInterface
     public interface Migration {
         void run(Connection connection) throws Exception;
     }
 
-    private Sqlite(NavigableMap<Integer, DeclaredMigration> numbered, List<DeclaredMigration> files, @Nullable String lastImported) {
+    private Sqlite(
+            NavigableMap<Integer, DeclaredMigration> numbered,
+            List<DeclaredMigration> files,
+            @Nullable String lastImported,
+            boolean enforcesForeignKeys) {
         this.numbered = numbered;
         this.files = files;
         this.lastImported = lastImported;
+        this.enforcesForeignKeys = enforcesForeignKeys;
     }
 
     /**
@@ -62,7 +70,11 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
      * @throws IllegalArgumentException if the script rolls back, or attaches a database
      */
     public static Sqlite schema(String sql) {
-        return new Sqlite(new TreeMap<>(Map.of(0, new DeclaredMigration("", new Script(sql)))), List.of(), null);
+        return new Sqlite(
+                new TreeMap<>(Map.of(0, new DeclaredMigration("", new Script(sql)))),
+                List.of(),
+                null,
+                /* enforcesForeignKeys= */ true);
     }
 
     /**
@@ -75,9 +87,10 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
      * @since 0.6
      */
     public static Sqlite migrations(String folder) {
-        Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass();
+        Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .getCallerClass();
         MigrationFolder found = new MigrationFolder(folder, ClassPathFolder.read(folder, caller));
-        return new Sqlite(new TreeMap<>(), found.migrations(), null);
+        return new Sqlite(new TreeMap<>(), found.migrations(), null, /* enforcesForeignKeys= */ true);
     }
 
     /**
@@ -99,12 +112,13 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
         }
         int nextFree = files.size() + numbered.size() + 1;
         if (!files.isEmpty() && version > nextFree) {
-            throw new IllegalArgumentException("Migration " + version + " leaves a gap, into which the folder's next file"
-                    + " would fall. The files count from 1, so give it version " + nextFree + ".");
+            throw new IllegalArgumentException(
+                    "Migration " + version + " leaves a gap, into which the folder's next file"
+                            + " would fall. The files count from 1, so give it version " + nextFree + ".");
         }
         NavigableMap<Integer, DeclaredMigration> more = new TreeMap<>(numbered);
         more.put(version, new DeclaredMigration("", Objects.requireNonNull(code, "code")));
-        return new Sqlite(more, files, lastImported);
+        return new Sqlite(more, files, lastImported, enforcesForeignKeys);
     }
 
     /**
@@ -115,7 +129,18 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
      * @since 0.6
      */
     public Sqlite importedAt(String migration) {
-        return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"));
+        return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"), enforcesForeignKeys);
+    }
+
+    /**
+     * Turns foreign keys off in the commands and migrations of a transactional service, as they are by default in plain
+     * SQLite. Nothing then checks them, and nothing cascades. A release may add or remove this call, which affects only
+     * later commands and migrations.
+     *
+     * @since 0.6
+     */
+    public Sqlite withoutForeignKeys() {
+        return new Sqlite(numbered, files, lastImported, /* enforcesForeignKeys= */ false);
     }
 
     /** Returns the version up to which a handler's database is migrated. Commands and queries may call it. */
@@ -132,6 +157,10 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
         if (!files.isEmpty() || lastImported != null) {
             throw new IllegalArgumentException("Sqlite.migrations() and importedAt() need Service.transactional(). With"
                     + " onStore(), use Sqlite.schema() and migration().");
+        }
+        if (!enforcesForeignKeys) {
+            throw new IllegalArgumentException(
+                    "withoutForeignKeys() needs Service.transactional(). With onStore(), foreign keys are always on.");
         }
         NavigableMap<Integer, Migrations.Step> steps = new TreeMap<>();
         numbered.forEach((version, migration) -> steps.put(version, Migrations.Step.of(version, migration)));
@@ -153,7 +182,7 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
             }
             all.put(version, file);
         }
-        return new RecordedStore.Provider(all, importedVersion(all));
+        return new RecordedStore.Provider(all, importedVersion(all), enforcesForeignKeys);
     }
 
     private OptionalInt importedVersion(NavigableMap<Integer, DeclaredMigration> all) {
@@ -161,10 +190,12 @@ public final class Sqlite implements TransactionalStore<Connection, Connection>,
             return OptionalInt.empty();
         }
         Map<String, Integer> versions = new LinkedHashMap<>();
-        all.forEach((version, migration) -> versions.put(migration.file().isEmpty() ? version.toString() : migration.file(), version));
+        all.forEach((version, migration) ->
+                versions.put(migration.file().isEmpty() ? version.toString() : migration.file(), version));
         Integer version = versions.get(lastImported);
         if (version == null) {
-            throw new IllegalArgumentException("importedAt() names " + lastImported + ", but the migrations are " + versions.keySet() + ".");
+            throw new IllegalArgumentException(
+                    "importedAt() names " + lastImported + ", but the migrations are " + versions.keySet() + ".");
         }
         return OptionalInt.of(version);
     }

@@ -32,6 +32,7 @@ final class WriteEngine {
     private int settings;
 
     private boolean isInTransaction;
+    private boolean hasForeignKeys = true;
 
     /** @param changedRows see {@link Write#changedRows} */
     record Outcome(@Nullable Rows rows, long changedRows) {}
@@ -104,6 +105,16 @@ final class WriteEngine {
         } catch (SQLException e) {
             throw link.links.failure(e);
         }
+    }
+
+    boolean hasForeignKeys() {
+        return hasForeignKeys;
+    }
+
+    /** Call this only between transactions, because SQLite ignores the setting inside one. */
+    void useForeignKeys(boolean isOn) {
+        link.set("foreign_keys = " + isOn);
+        hasForeignKeys = isOn;
     }
 
     int settings() {

@@ -42,7 +42,8 @@ class RecordedFilesTest extends RecordedFixture {
         String sameSql = "0101 02 00 0401ff 00 00 00 00 02";
         String counters = text(insert("last_insert_rowid() * changes()")) + "00 00 0107 00 01" + text("#1") + "0106 01";
         String seeded = text(insert("substr(randomblob(34), 31)")) + "00 00 00 0410" + "00".repeat(16) + "00 01";
-        assertThat(applied("01" + first + sameSql + counters + seeded)).isEqualTo("300 1.5 NULL X'FF' 42 X'0AA0ED8B'");
+        assertThat(applied("01 01" + first + sameSql + counters + seeded))
+                .isEqualTo("300 1.5 NULL X'FF' 42 X'0AA0ED8B'");
         assertThatThrownBy(() -> applied("09")).hasMessageContaining("unknown format 9");
     }
 

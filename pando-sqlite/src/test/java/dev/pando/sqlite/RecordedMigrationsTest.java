@@ -37,26 +37,29 @@ final class RecordedMigrationsTest {
     @CsvSource({"dump, 1 41, 2|2", "vacuumed-dump, 1 41, 2|2", "schema, 1, 1|1", "vacuumed-schema, 1, 1|1"})
     void outputOfTheShellLoadsWithItsVirtualTables(String name, String ids, String counts) throws Exception {
         String sql = new String(ClassPathFolder.read("dumps", getClass()).get(name + ".sql"), UTF_8);
-        try (MigratingStore db = new MigratingStore(dir, Sqlite.schema("\uFEFF" + sql.replace("\n", "\r\n"))).migrate()) {
+        try (MigratingStore db =
+                new MigratingStore(dir, Sqlite.schema("\uFEFF" + sql.replace("\n", "\r\n"))).migrate()) {
             db.command("INSERT INTO notes (body) VALUES ('another tree')");
 
             assertThat(db.query("SELECT rowid FROM search('trees')")).isEqualTo(ids);
-            assertThat(db.query("SELECT count(*), (SELECT count(*) FROM boxes) FROM old WHERE body MATCH 'tree'")).isEqualTo(counts);
+            assertThat(db.query("SELECT count(*), (SELECT count(*) FROM boxes) FROM old WHERE body MATCH 'tree'"))
+                    .isEqualTo(counts);
             assertThat(db.query("SELECT * FROM pragma_integrity_check")).isEqualTo("ok");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "PRAGMA defer_foreign_keys=ON; PRAGMA foreign_keys=OFF; REBUILD; PRAGMA foreign_key_check(\"t\"); PRAGMA foreign_keys=ON; PRAGMA defer_foreign_keys=OFF;",
-        "PRAGMA foreign_keys=OFF;--> statement-breakpoint\nREBUILD; PRAGMA foreign_keys=ON; REBUILD",
-        "PRAGMA foreign_keys=ON; REBUILD",
-        "COMMIT; PRAGMA foreign_keys = 0; BEGIN; REBUILD; END; VACUUM; ANALYZE; BEGIN IMMEDIATE;",
-        "PRAGMA journal_mode=WAL; PRAGMA encoding='UTF-8'; PRAGMA page_size=8192; PRAGMA integrity_check; SELECT 1",
-        "CREATE TEMP TABLE x AS SELECT * FROM c; CREATE INDEX i ON x (t); DELETE FROM c; INSERT INTO c SELECT * FROM x",
-        "CREATE TABLE broken (n REFERENCES t (n)); DELETE FROM sqlite_sequence",
-        "REPLACE INTO t VALUES (1, 9)"
-    })
+    @ValueSource(
+            strings = {
+                "PRAGMA defer_foreign_keys=ON; PRAGMA foreign_keys=OFF; REBUILD; PRAGMA foreign_key_check(\"t\"); PRAGMA foreign_keys=ON; PRAGMA defer_foreign_keys=OFF;",
+                "PRAGMA foreign_keys=OFF;--> statement-breakpoint\nREBUILD; PRAGMA foreign_keys=ON; REBUILD",
+                "PRAGMA foreign_keys=ON; REBUILD",
+                "COMMIT; PRAGMA foreign_keys = 0; BEGIN; REBUILD; END; VACUUM; ANALYZE; BEGIN IMMEDIATE;",
+                "PRAGMA journal_mode=WAL; PRAGMA encoding='UTF-8'; PRAGMA page_size=8192; PRAGMA integrity_check; SELECT 1",
+                "CREATE TEMP TABLE x AS SELECT * FROM c; CREATE INDEX i ON x (t); DELETE FROM c; INSERT INTO c SELECT * FROM x",
+                "CREATE TABLE broken (n REFERENCES t (n)); DELETE FROM sqlite_sequence",
+                "REPLACE INTO t VALUES (1, 9)"
+            })
     void scriptKeepsChildRowsAndLeavesForeignKeysOn(String script) throws Exception {
         Sqlite second = FIRST.migration(1, "PRAGMA user_version = 7;" + script.replace("REBUILD", REBUILD));
         try (MigratingStore db = new MigratingStore(dir, second).migrate()) {
@@ -86,14 +89,17 @@ final class RecordedMigrationsTest {
 
     @Test
     void oldReleaseAppliesAndOpensTheMigrationsOfANewOne() throws Exception {
-        Sqlite next = FIRST.migration(1, "UPDATE t SET n = CURRENT_TIMESTAMP || random()").migration(2, "-- nothing");
+        Sqlite next = FIRST.migration(1, "UPDATE t SET n = CURRENT_TIMESTAMP || random()")
+                .migration(2, "-- nothing");
         try (MigratingStore leader = new MigratingStore(dir.resolve("a"), next).migrate()) {
             try (MigratingStore old = new MigratingStore(dir.resolve("b"), FIRST)) {
                 leader.log.forEach(old::apply);
             }
             try (MigratingStore old = new MigratingStore(dir.resolve("b"), FIRST)) {
                 assertThat(old.store.migratedVersion()).isEqualTo(2);
-                assertThat(old.query("SELECT n FROM t")).startsWith("2030-01-02 03:04:05").isEqualTo(leader.query("SELECT n FROM t"));
+                assertThat(old.query("SELECT n FROM t"))
+                        .startsWith("2030-01-02 03:04:05")
+                        .isEqualTo(leader.query("SELECT n FROM t"));
             }
         }
     }
@@ -127,8 +133,10 @@ final class RecordedMigrationsTest {
 
     @Test
     void onStoreRefusesWhatItCannotRunBeforeItCreatesAFile() {
-        assertThatThrownBy(() -> new TestStore(dir, FIRST.migration(1, "VACUUM"))).hasMessageContaining("VACUUM");
-        assertThatThrownBy(() -> new TestStore(dir, Sqlite.migrations("db/notes"))).hasMessageContaining("transactional");
+        assertThatThrownBy(() -> new TestStore(dir, FIRST.migration(1, "VACUUM")))
+                .hasMessageContaining("VACUUM");
+        assertThatThrownBy(() -> new TestStore(dir, Sqlite.migrations("db/notes")))
+                .hasMessageContaining("transactional");
         assertThat(dir).isEmptyDirectory();
     }
 
@@ -137,7 +145,8 @@ final class RecordedMigrationsTest {
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data.db"))) {
             rows(plain, "CREATE TABLE t (n, m)", "INSERT INTO t VALUES (7, 1)");
         }
-        try (MigratingStore db = new MigratingStore(dir, Sqlite.migrations("db/notes").importedAt("V2__add.sql"))) {
+        try (MigratingStore db =
+                new MigratingStore(dir, Sqlite.migrations("db/notes").importedAt("V2__add.sql"))) {
             assertThat(db.query("SELECT * FROM t")).isEqualTo("7|2");
         }
     }
@@ -173,7 +182,8 @@ final class RecordedMigrationsTest {
             a.log.clear();
             try (MigratingStore b = new MigratingStore(dir.resolve("b"), large("b"))) {
                 a.migrate().log.forEach(b::apply);
-                assertThat(b.query("SELECT length(n), length(ltrim(n, 'a')) FROM t WHERE id = 1")).isEqualTo("150002|2");
+                assertThat(b.query("SELECT length(n), length(ltrim(n, 'a')) FROM t WHERE id = 1"))
+                        .isEqualTo("150002|2");
             }
         }
     }
@@ -186,7 +196,7 @@ final class RecordedMigrationsTest {
             Script script = new Script("CREATE TABLE IF NOT EXISTS t (n); INSERT INTO t VALUES ('" + parts[1] + "')");
             declared.put(declared.size() + 1, new DeclaredMigration(parts[0], script));
         }
-        return new MigratingStore(dir, new RecordedStore.Provider(declared, OptionalInt.empty()));
+        return new MigratingStore(dir, new RecordedStore.Provider(declared, OptionalInt.empty(), true));
     }
 
     @ParameterizedTest

@@ -27,9 +27,17 @@ public final class Changes {
 
     private ByteBuffer buffer = ByteBuffer.allocate(256);
 
+    private final boolean hasForeignKeys;
+
+    /** @param hasForeignKeys whether the writes run with foreign keys on */
+    public Changes(boolean hasForeignKeys) {
+        this.hasForeignKeys = hasForeignKeys;
+    }
+
     public void add(Write write) {
         if (size() == 0) {
             reserve(1).put(STATEMENTS);
+            putNumber(hasForeignKeys ? 1 : 0);
         }
         Integer earlier = offsets.putIfAbsent(write.sql(), size());
         putValue(earlier == null ? write.sql() : Long.valueOf(earlier));

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChangesReader {
     private final ByteBuffer buffer;
     private final Map<Long, String> sqlByOffset = new HashMap<>();
+    private final boolean hasForeignKeys;
 
     public ChangesReader(byte[] changes) {
         buffer = ByteBuffer.wrap(changes);
@@ -22,6 +23,11 @@ public final class ChangesReader {
             throw new IllegalArgumentException(
                     "The SQLite changes have the unknown format " + format + ". Upgrade Pando on this member.");
         }
+        hasForeignKeys = changes.length > 0 && readNumber() != 0;
+    }
+
+    public boolean hasForeignKeys() {
+        return hasForeignKeys;
     }
 
     public int offset() {
