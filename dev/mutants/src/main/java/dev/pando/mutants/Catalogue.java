@@ -40,6 +40,7 @@ final class Catalogue {
                     SqliteMigrationMutants.ALL,
                     RecipeResourceMutants.ALL,
                     CheckpointMutants.ALL,
+                    RecordedSqlMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
                     GroupClientMutants.ALL,
