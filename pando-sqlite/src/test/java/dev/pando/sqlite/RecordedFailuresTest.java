@@ -67,16 +67,44 @@ class RecordedFailuresTest extends RecordedFixture {
 
     @Test
     void aCaughtStackOverflowLeavesNoWriteUnrecorded() throws Exception {
-        pair.evaluate(db -> db.prepareStatement("DELETE FROM t").execute()); // loads the classes on an empty stack
-        assertThat(failsAlone(attempt -> {}, db -> insertOnAFullStack(db.prepareStatement(insert("NULL")))))
-                .isInstanceOf(StackOverflowError.class);
+        String sql = insert("random()");
+        pair.evaluate(db -> db.prepareStatement(sql).execute()); // loads the classes on an empty stack
+        int inserted = 1;
+        int failedCalls = 0;
+        for (int spareFrames = 0; spareFrames < 200; spareFrames += 2) {
+            DeepInsert deep = new DeepInsert(spareFrames);
+            try {
+                pair.evaluate(db -> deep.run(db.prepareStatement(sql)));
+                inserted += deep.hasSucceeded ? 1 : 0;
+            } catch (StackOverflowError e) {
+                failedCalls++;
+            }
+        }
+        assertThat(pair.replicated("SELECT count(*) FROM t")).isEqualTo(String.valueOf(inserted));
+        assertThat(failedCalls).isPositive();
     }
 
-    private static void insertOnAFullStack(PreparedStatement insert) throws SQLException {
-        try {
-            insertOnAFullStack(insert);
-        } catch (StackOverflowError e) {
-            insert.execute();
+    /** Inserts once near the end of the stack, and ignores any error. */
+    private static final class DeepInsert {
+        private int spareFrames;
+        private boolean hasSucceeded;
+
+        DeepInsert(int spareFrames) {
+            this.spareFrames = spareFrames;
+        }
+
+        @SuppressWarnings("InfiniteRecursion") // ends with the stack
+        void run(PreparedStatement insert) {
+            try {
+                run(insert);
+                spareFrames--;
+                if (spareFrames == 0) {
+                    insert.execute();
+                    hasSucceeded = true;
+                }
+            } catch (StackOverflowError | SQLException e) {
+                // The handler continues.
+            }
         }
     }
 

@@ -39,7 +39,7 @@ class RecordedFilesTest extends RecordedFixture {
     @Test
     void theDocumentedFormatApplies() throws Exception {
         String first = text(insert("?), (?")) + "02 01ac02 023ff8000000000000 00 00 00 00 02";
-        String sameSql = "0101 02 00 0401ff 00 00 00 00 02";
+        String sameSql = "0102 02 00 0401ff 00 00 00 00 02";
         String counters = text(insert("last_insert_rowid() * changes()")) + "00 00 0107 00 01" + text("#1") + "0106 01";
         String seeded = text(insert("substr(randomblob(34), 31)")) + "00 00 00 0410" + "00".repeat(16) + "00 01";
         assertThat(applied("01 01" + first + sameSql + counters + seeded))
