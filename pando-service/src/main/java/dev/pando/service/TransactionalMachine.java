@@ -112,6 +112,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
                     + " continues without it. Deploy a corrected release or the previous one, or correct the data and"
                     + " restart the leader.";
             alone.leader.reportFailure(Failure.Kind.MIGRATION, summary, run.causeOf(thrown));
+            alone.leader.addEffect(alone.link(run.toRejection(Effect.MIGRATION, Effect.Ending.FAILED, "")));
             return;
         }
         alone.leader.addEffect(alone.link(run.toEffect(Effect.MIGRATION, null, changes)));
@@ -156,6 +157,9 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         Effect effect = applied.follow(encoded);
         String outcome = new String(effect.outcome(), UTF_8);
         if (effect.ending() != Effect.Ending.RETURNED) {
+            if (effect.name().equals(Effect.MIGRATION)) {
+                store.applyFailedMigration();
+            }
             throw new CommandRejectedException(outcome);
         }
         if (effect.changes().length > 0) {
@@ -199,6 +203,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         store.records().write(Map.of(LAST_EFFECT, Codec.longs().encode(applied.lastId())), List.of());
         store.endBatch();
         publishReadyVersion();
+    }
+
+    @Override
+    public boolean holdsReads() {
+        return store.holdsReads();
     }
 
     @Override

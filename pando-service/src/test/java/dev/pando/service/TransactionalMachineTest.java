@@ -251,7 +251,7 @@ final class TransactionalMachineTest {
         assertThat(run(version)).containsExactly("0");
 
         leader.agreedVersion = 1;
-        assertThat(run(version)).isEmpty();
+        assertThat(run(version)).containsExactly("");
         assertThat(run(app.increment("divisor"), version)).containsExactly("1", "0");
         assertThat(run()).isEmpty();
         assertThat(leader.failures).containsExactly(Failure.Kind.MIGRATION);

@@ -101,6 +101,15 @@ final class Preview implements AutoCloseable {
                 name + " is invalid: " + cause.getMessage() + ". Correct it, and start again.", cause);
     }
 
+    /** Returns false if all migrations have run here, and have left the application's tables empty. */
+    boolean mayHaveRows() {
+        String tables = "SELECT format('\"%w\"', name) FROM sqlite_schema WHERE type = 'table' AND rootpage > 0"
+                + " AND name NOT GLOB 'pando_*'";
+        return !remaining.isEmpty()
+                || database.link.query(tables, row -> row.getString(1)).stream()
+                        .anyMatch(table -> database.link.count("SELECT count(*) FROM " + table) > 0);
+    }
+
     /** Returns the database with all migrations that succeed. Only this method runs migrations in Java. */
     RecordedDatabase migrated() {
         runWhile(next -> true);

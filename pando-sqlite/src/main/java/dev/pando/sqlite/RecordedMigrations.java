@@ -25,6 +25,7 @@ final class RecordedMigrations implements AutoCloseable {
     private boolean isPreviewRead;
 
     private OptionalInt next;
+    private boolean mayStartWithRows;
 
     RecordedMigrations(
             MachineContext context,
@@ -44,6 +45,7 @@ final class RecordedMigrations implements AutoCloseable {
             }
             scratch.checkScriptsAfter(history.last(), /* beginsEmpty= */ importedAt.isEmpty());
             preview = scratch;
+            mayStartWithRows = scratch.mayHaveRows();
         }
         next = history.firstMissing(declared);
         closeUnneededPreview();
@@ -129,6 +131,11 @@ final class RecordedMigrations implements AutoCloseable {
     void dataChanged() {
         chunks.stopSending();
         history.endInitializing();
+    }
+
+    /** The preview stands in only for empty tables, because the leader's rows may have other dates and random values. */
+    boolean holdsReads() {
+        return history.isInitializing() && mayStartWithRows;
     }
 
     RecordedDatabase readable() {

@@ -82,6 +82,16 @@ final class RecordedStore implements EffectStore<Connection, Connection> {
     }
 
     @Override
+    public boolean holdsReads() {
+        return migrations.holdsReads();
+    }
+
+    @Override
+    public void applyFailedMigration() {
+        migrations.dataChanged();
+    }
+
+    @Override
     public Records records() {
         return database.records();
     }

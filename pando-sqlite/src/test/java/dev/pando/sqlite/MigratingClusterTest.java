@@ -15,6 +15,7 @@ import dev.pando.service.Command;
 import dev.pando.service.Handlers;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
+import dev.pando.service.ServiceClient;
 import dev.pando.testkit.TestCluster;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -96,6 +98,18 @@ final class MigratingClusterTest {
             cluster.members().forEach(member -> awaitRows(member, "1 2 3"));
             Member edited = cluster.restart(cluster.member(0), release(FIRST.migration(1, "DELETE FROM t")));
             assertThat(SERVICE.of(edited).read(ALL)).isEqualTo("1 2 3");
+        }
+    }
+
+    @Test
+    void firstQuerySeesTheRandomValueThatTheLeaderStoresEvenIfALaterMigrationFails() {
+        Sqlite seeded = FIRST.migration(1, "INSERT INTO t VALUES (hex(randomblob(16)))");
+        for (Sqlite database : List.of(seeded, seeded.migration(2, "DELETE FROM missing"))) {
+            try (TestCluster cluster = TestCluster.start(1, release(database))) {
+                ServiceClient service = SERVICE.of(cluster.member(0));
+                String first = service.read(ALL);
+                assertThat(service.submit(new Run(ALL.sql()))).isEqualTo(first);
+            }
         }
     }
 

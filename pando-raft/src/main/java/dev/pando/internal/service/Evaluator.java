@@ -42,4 +42,9 @@ public interface Evaluator<R> {
 
     /** Returns the highest version that needs no further migration. Called by any thread. */
     int readyVersion();
+
+    /** Returns whether reads must wait, because effects have yet to create the initial data. */
+    default boolean holdsReads() {
+        return false;
+    }
 }

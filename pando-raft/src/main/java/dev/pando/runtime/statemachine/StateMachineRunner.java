@@ -133,7 +133,7 @@ public final class StateMachineRunner
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
         this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
         this.reader = new MachineReader(
-                resources, node.commitIndex(), machines, halts, indexWaiters, initialFiles::holdsReads);
+                resources, node.commitIndex(), machines, halts, indexWaiters, this::holdsReads);
         this.snapshots = new SnapshotScheduler(
                 node,
                 resources,
@@ -163,6 +163,10 @@ public final class StateMachineRunner
                 node.budgets().caches(),
                 corruption,
                 failure -> node.log().log(Level.WARN, failure, "Failed to deliver entries to the state machines."));
+    }
+
+    private boolean holdsReads(int machine) {
+        return initialFiles.holdsReads(machine) || evaluator.holdsReads(machine);
     }
 
     /** Drops the entries that are cached for the state machines. Called by any thread. */

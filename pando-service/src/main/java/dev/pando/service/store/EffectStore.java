@@ -67,6 +67,14 @@ public interface EffectStore<W, V> extends AutoCloseable {
     /** Applies changes that are not empty. Runs no application code. An exception halts the service on this member. */
     void apply(byte[] changes, long dateMs);
 
+    /** Returns whether queries must wait for the rows of a new store's first migrations. Never throws. */
+    default boolean holdsReads() {
+        return false;
+    }
+
+    /** Like {@link #apply}, for a migration that has failed on the leader. Queries no longer wait for it. */
+    default void applyFailedMigration() {}
+
     Records records();
 
     /** Makes the applied changes and the written records visible to reads and checkpoints. */

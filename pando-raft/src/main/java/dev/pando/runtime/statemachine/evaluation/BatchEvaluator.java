@@ -91,6 +91,12 @@ public final class BatchEvaluator implements EffectSource {
         loop.execute(() -> errors.clearIf(machine -> true));
     }
 
+    /** See {@link Evaluator#holdsReads}. Called on the state machine loop. */
+    public boolean holdsReads(int id) {
+        HostedMachine<?, ?> hosted = machines.get(id);
+        return hosted != null && hosted.machine() instanceof Evaluator<?> evaluator && evaluator.holdsReads();
+    }
+
     /** Called on the state machine loop, because a retired state machine has no batch that could end its failures. */
     public void afterApplying() {
         errors.clearIf(machines::isRetired);

@@ -69,7 +69,7 @@ public final class MachineReader {
 
     private volatile @Nullable CleanupSubmitter submitter;
 
-    /** @param holdsReads tests whether the reads of a state machine, given by its id, wait for its initial files */
+    /** @param holdsReads tests whether the reads of a state machine, given by its id, wait for its initial state */
     public MachineReader(
             NodeResources resources,
             long startIndex,
