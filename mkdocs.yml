@@ -22,6 +22,7 @@ nav:
       - guide/log.md
       - guide/recipes.md
       - guide/sqlite.md
+      - guide/sql-libraries.md
       - guide/sqlite-on-store.md
       - guide/spring-boot.md
       - guide/coming-from.md

@@ -131,8 +131,8 @@ final class ClassPathFolder {
             byte[] content = in.readAllBytes();
             byte[] other = files.putIfAbsent(name, content);
             if (other != null && MigrationFolder.isSql(name) && !Arrays.equals(other, content)) {
-                throw new IllegalArgumentException(
-                        "The class path has two different files " + folder + name + ". Give each service its own folder.");
+                throw new IllegalArgumentException("The class path has two different files " + folder + name
+                        + ". Give each service its own folder.");
             }
         }
     }

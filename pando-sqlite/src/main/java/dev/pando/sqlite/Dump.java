@@ -38,7 +38,8 @@ final class Dump {
         List<SqlText.Part> parts = script.stream().map(Dump::unwrapVirtualTable).toList();
         Dump dump = new Dump();
         // A script that drops or alters something is no dump, and may use one name for several tables.
-        if (parts.stream().noneMatch(part -> List.of("DROP", "ALTER").contains(part.tokens().get(0)))) {
+        if (parts.stream().noneMatch(part -> List.of("DROP", "ALTER")
+                .contains(part.tokens().get(0)))) {
             parts.forEach(dump::noteVirtualTable);
         }
         parts.forEach(dump::add);
@@ -54,7 +55,8 @@ final class Dump {
         if (!lastValue.startsWith("'CREATE VIRTUAL TABLE")) {
             return part;
         }
-        return SqlText.parts(lastValue.substring(1, lastValue.length() - 1).replace("''", "'")).get(0);
+        return SqlText.parts(lastValue.substring(1, lastValue.length() - 1).replace("''", "'"))
+                .get(0);
     }
 
     private void noteVirtualTable(SqlText.Part part) {

@@ -76,7 +76,8 @@ final class MigrationChunks {
         ByteBuffer effect = ByteBuffer.allocate(effectBytes);
         link.query("SELECT bytes FROM pando_chunks ORDER BY position", row -> effect.put(row.getBytes(1)));
         if (effect.hasRemaining()) {
-            throw new IllegalStateException("A migration lacks " + effect.remaining() + " of its " + effectBytes + " bytes.");
+            throw new IllegalStateException(
+                    "A migration lacks " + effect.remaining() + " of its " + effectBytes + " bytes.");
         }
         link.run("DELETE FROM pando_chunks");
         return Optional.of(effect.array());

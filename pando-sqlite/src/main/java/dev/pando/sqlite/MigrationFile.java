@@ -51,8 +51,13 @@ final class MigrationFile {
     }
 
     private static String upSectionsOf(String text) {
-        List<MatchResult> comments = COMMENT_LINE.matcher(text).results().filter(match -> match.group(1) != null).toList();
-        boolean hasToolMarker = comments.stream().anyMatch(comment -> TOOL_MARKER.matcher(comment.group(1)).matches());
+        List<MatchResult> comments = COMMENT_LINE
+                .matcher(text)
+                .results()
+                .filter(match -> match.group(1) != null)
+                .toList();
+        boolean hasToolMarker = comments.stream()
+                .anyMatch(comment -> TOOL_MARKER.matcher(comment.group(1)).matches());
         StringBuilder kept = new StringBuilder();
         boolean hasSections = hasToolMarker;
         boolean isUp = true;

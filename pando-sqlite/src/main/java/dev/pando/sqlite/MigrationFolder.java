@@ -35,11 +35,13 @@ final class MigrationFolder {
     private static final Pattern IN_OWN_DIRECTORY = Pattern.compile("(?i)/(migration|up)\\.sql$");
 
     private static final Pattern FLYWAY_NUMBER = Pattern.compile("[Vv](\\d+(?:[._]\\d+)*)__");
-    private static final Pattern NUMBER = Pattern.compile("(?:[Vv]|(?i:migration|schema|patch|upgrade)[_-]?[Vv]?)?(\\d+(?:[._-]\\d+(?![^._ -]))*)");
+    private static final Pattern NUMBER =
+            Pattern.compile("(?:[Vv]|(?i:migration|schema|patch|upgrade)[_-]?[Vv]?)?(\\d+(?:[._-]\\d+(?![^._ -]))*)");
     private static final Pattern TIMESTAMP = Pattern.compile("(20\\d\\d)[_-]?([01]\\d)[_-]?([0-3]\\d)(\\d*)(.*)");
     private static final int TIME_DIGITS = 6;
 
-    private static final Comparator<String> BY_NUMBER = Comparator.comparing(MigrationFolder::numberOf, Arrays::compare);
+    private static final Comparator<String> BY_NUMBER =
+            Comparator.comparing(MigrationFolder::numberOf, Arrays::compare);
 
     private final String location;
     private final SortedMap<String, byte[]> files;
@@ -81,8 +83,10 @@ final class MigrationFolder {
             return false;
         }
         if (!isSql(path) && numberOf(path).length > 0) {
-            throw invalid(path, "It has a number, but is not a .sql file. Rename it, or move it out of the folder."
-                    + " Declare a migration in Java with Sqlite.migration().");
+            throw invalid(
+                    path,
+                    "It has a number, but is not a .sql file. Rename it, or move it out of the folder."
+                            + " Declare a migration in Java with Sqlite.migration().");
         }
         return isSql(path) && (FORWARD.matcher(path).find() || !isUndo(path));
     }
@@ -97,7 +101,11 @@ final class MigrationFolder {
     }
 
     private List<String> orderByJournal(List<String> scripts, byte[] journal) {
-        List<String> listed = JOURNAL_TAG.matcher(new String(journal, UTF_8)).results().map(tag -> tag.group(1) + ".sql").toList();
+        List<String> listed = JOURNAL_TAG
+                .matcher(new String(journal, UTF_8))
+                .results()
+                .map(tag -> tag.group(1) + ".sql")
+                .toList();
         for (String path : scripts) {
             if (!listed.contains(path)) {
                 LOG.warn("{} in {} does not run, because {} does not list it.", path, location, DRIZZLE_JOURNAL);
@@ -111,8 +119,10 @@ final class MigrationFolder {
         for (int i = 0; i < ordered.size(); i++) {
             String path = ordered.get(i);
             if (numberOf(path).length == 0) {
-                throw invalid(path, "Its name does not begin with a number. Each migration runs once, so give it a"
-                        + " name such as V7__views.sql, or move it out of the folder.");
+                throw invalid(
+                        path,
+                        "Its name does not begin with a number. Each migration runs once, so give it a"
+                                + " name such as V7__views.sql, or move it out of the folder.");
             }
             if (i > 0 && isAmbiguous(ordered.get(i - 1), path)) {
                 throw invalid(path, "It has the same number as " + ordered.get(i - 1) + ". Renumber or remove one.");

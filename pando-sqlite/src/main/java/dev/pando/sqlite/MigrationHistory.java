@@ -29,14 +29,18 @@ final class MigrationHistory {
     MigrationHistory(Link link) {
         this.link = link;
         if (!existsIn(link)) {
-            link.run("CREATE TABLE IF NOT EXISTS pando_migrations (version INTEGER PRIMARY KEY, checksum INTEGER NOT NULL)");
+            link.run(
+                    "CREATE TABLE IF NOT EXISTS pando_migrations (version INTEGER PRIMARY KEY, checksum INTEGER NOT NULL)");
             link.run("DELETE FROM pando_migrations WHERE checksum = ?", Migrations.NO_STEP);
             link.run("ALTER TABLE pando_migrations ADD COLUMN file TEXT NOT NULL DEFAULT ''");
             link.run("ALTER TABLE pando_migrations ADD COLUMN initializing INTEGER NOT NULL DEFAULT 0");
         }
-        link.query("SELECT version, checksum, file FROM pando_migrations", row -> new Row(row.getInt(1), row.getLong(2), row.getString(3)))
+        link.query(
+                        "SELECT version, checksum, file FROM pando_migrations",
+                        row -> new Row(row.getInt(1), row.getLong(2), row.getString(3)))
                 .forEach(row -> rows.put(row.version, row));
-        isInitializing = rows.isEmpty() || link.count("SELECT initializing FROM pando_migrations ORDER BY version DESC LIMIT 1") != 0;
+        isInitializing = rows.isEmpty()
+                || link.count("SELECT initializing FROM pando_migrations ORDER BY version DESC LIMIT 1") != 0;
     }
 
     static boolean existsIn(Link link) {
@@ -65,7 +69,12 @@ final class MigrationHistory {
 
     void add(Row row, boolean hasSuccessor) {
         isInitializing &= hasSuccessor;
-        link.run("INSERT INTO pando_migrations VALUES (?, ?, ?, ?)", row.version, row.checksum, row.file, isInitializing);
+        link.run(
+                "INSERT INTO pando_migrations VALUES (?, ?, ?, ?)",
+                row.version,
+                row.checksum,
+                row.file,
+                isInitializing);
         rows.put(row.version, row);
     }
 
@@ -92,9 +101,12 @@ final class MigrationHistory {
             return true;
         }
         // Names such as 2.sql stay the same when scripts are renumbered.
-        boolean hasMoved = Script.identifies(applied.checksum) && declared.entrySet().stream()
-                .anyMatch(other -> other.getValue().checksum() == applied.checksum && !hasRow(other.getKey(), applied.checksum));
-        boolean isAnother = Script.identifies(wanted.checksum) && rows.values().stream().anyMatch(other -> other.checksum == wanted.checksum);
+        boolean hasMoved = Script.identifies(applied.checksum)
+                && declared.entrySet().stream()
+                        .anyMatch(other -> other.getValue().checksum() == applied.checksum
+                                && !hasRow(other.getKey(), applied.checksum));
+        boolean isAnother = Script.identifies(wanted.checksum)
+                && rows.values().stream().anyMatch(other -> other.checksum == wanted.checksum);
         return applied.file.equals(wanted.file) && !hasMoved && !isAnother;
     }
 

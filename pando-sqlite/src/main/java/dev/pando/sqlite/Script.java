@@ -35,7 +35,8 @@ final class Script implements Sqlite.Migration {
         }
         this.sql = sql;
         checksum = crc.getValue() + 1;
-        allowsForeignKeys = statements.stream().noneMatch(tokens -> setsForeignKeys(tokens, false) || mayRebuildTable(tokens));
+        allowsForeignKeys =
+                statements.stream().noneMatch(tokens -> setsForeignKeys(tokens, false) || mayRebuildTable(tokens));
         turnsForeignKeysOn = statements.stream().anyMatch(tokens -> setsForeignKeys(tokens, true));
     }
 
@@ -45,7 +46,8 @@ final class Script implements Sqlite.Migration {
     }
 
     private static void requireSupported(List<String> tokens) {
-        boolean isUnsupported = Control.of(tokens).beginsOrEnds() || tokens.get(0).equals("ATTACH");
+        boolean isUnsupported =
+                Control.of(tokens).beginsOrEnds() || tokens.get(0).equals("ATTACH");
         if (isUnsupported && !isRedundant(tokens)) {
             throw new IllegalArgumentException("A script is one transaction on one database, so it cannot run "
                     + quote(String.join(" ", tokens)) + ". Remove or correct that statement.");
@@ -69,7 +71,9 @@ final class Script implements Sqlite.Migration {
 
     /** Returns the statements that a transactional service runs. */
     List<String> statements() {
-        return Dump.rewrite(SqlText.parts(sql).stream().filter(part -> !isRedundant(part.tokens())).toList());
+        return Dump.rewrite(SqlText.parts(sql).stream()
+                .filter(part -> !isRedundant(part.tokens()))
+                .toList());
     }
 
     @Override

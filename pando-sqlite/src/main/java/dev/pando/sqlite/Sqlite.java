@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +142,17 @@ public final class Sqlite
      */
     public Sqlite withoutForeignKeys() {
         return new Sqlite(numbered, files, lastImported, /* enforcesForeignKeys= */ false);
+    }
+
+    /**
+     * Returns the data source for SQL libraries. On the thread of a transactional service's handler or migration, its
+     * connections belong to that handler, and end with it. Anywhere else, a connection only describes the driver, and
+     * rejects all SQL. {@code docs/guide/sql-libraries.md} has each library's settings.
+     *
+     * @since 0.6
+     */
+    public static DataSource dataSource() {
+        return HandlerDataSource.INSTANCE;
     }
 
     /** Returns the version up to which a handler's database is migrated. Commands and queries may call it. */

@@ -44,7 +44,8 @@ final class MigratingClusterTest {
     record Read(String sql) implements Query<String> {}
 
     private static final String ADDRESS = "127.0.0.1:0";
-    private static final Service SERVICE = Service.named("sql").command("run", Run.class).query("read", Read.class);
+    private static final Service SERVICE =
+            Service.named("sql").command("run", Run.class).query("read", Read.class);
     private static final Sqlite FIRST = Sqlite.schema("CREATE TABLE t (n)");
     private static final Read ALL = new Read("SELECT * FROM t");
     private static final Run INSERT = new Run("INSERT INTO t (n) VALUES (1) RETURNING rowid");
@@ -53,9 +54,13 @@ final class MigratingClusterTest {
     Path dir;
 
     private static RaftOptions release(Handlers<Connection, Connection> handlers) {
-        return handlers.onCommand(Run.class, (db, run, context) -> rows(db, run.sql().replace(":now", Long.toString(context.timeMs()))))
+        return handlers.onCommand(
+                        Run.class,
+                        (db, run, context) -> rows(db, run.sql().replace(":now", Long.toString(context.timeMs()))))
                 .onQuery(Read.class, (db, read) -> rows(db, read.sql()))
-                .register(Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).segmentBytes(1 << 20));
+                .register(Raft.options()
+                        .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                        .segmentBytes(1 << 20));
     }
 
     private static RaftOptions release(Sqlite database) {
@@ -88,10 +93,12 @@ final class MigratingClusterTest {
             assertThat(tried).succeedsWithin(RealClock.TIMEOUT);
 
             assertThat(SERVICE.of(cluster.member(0)).submit(INSERT)).isEqualTo("3");
-            assertThat(cluster.awaitLeader().status().failures()).singleElement().satisfies(failure -> {
-                assertThat(failure.kind()).isEqualTo(Status.Failure.Kind.MIGRATION);
-                assertThat(failure.message()).contains("Migration 1", "UNIQUE constraint failed: t.n");
-            });
+            assertThat(cluster.awaitLeader().status().failures())
+                    .singleElement()
+                    .satisfies(failure -> {
+                        assertThat(failure.kind()).isEqualTo(Status.Failure.Kind.MIGRATION);
+                        assertThat(failure.message()).contains("Migration 1", "UNIQUE constraint failed: t.n");
+                    });
             rollOut(cluster, FIRST);
             assertThat(SERVICE.of(cluster.member(0)).read(ALL)).isEqualTo("1 1 1");
             rollOut(cluster, FIRST.migration(1, "UPDATE t SET n = rowid; CREATE UNIQUE INDEX i ON t (n)"));
@@ -115,7 +122,10 @@ final class MigratingClusterTest {
 
     @Test
     void newClusterServesADumpThatIsLargerThanAnEntryAtOnce() {
-        Sqlite large = FIRST.migration(1, "INSERT INTO t VALUES ('" + "x".repeat(700_000) + "');" + "INSERT INTO t VALUES ('" + "y".repeat(700_000) + "')")
+        Sqlite large = FIRST.migration(
+                        1,
+                        "INSERT INTO t VALUES ('" + "x".repeat(700_000) + "');" + "INSERT INTO t VALUES ('"
+                                + "y".repeat(700_000) + "')")
                 .migration(2, "UPDATE t SET n = length(n)");
         try (Member member = release(large).dataDir(dir).start(ADDRESS)) {
             assertThat(SERVICE.of(member).read(ALL)).isEqualTo("700000 700000");
@@ -161,12 +171,14 @@ final class MigratingClusterTest {
         Sqlite folder = Sqlite.migrations("db/notes");
         assertThatThrownBy(() -> startFrom(source, release(folder), 0)).hasMessageContaining("importedAt");
         assertThatThrownBy(() -> release(folder.importedAt("1"))).hasMessageContaining("V1__create.sql");
-        assertThatThrownBy(() -> startFrom(source, release(folder.importedAt("V2__add.sql")), 0)).hasMessageContaining("[t.m]");
+        assertThatThrownBy(() -> startFrom(source, release(folder.importedAt("V2__add.sql")), 0))
+                .hasMessageContaining("[t.m]");
 
         RaftOptions options = release(folder.importedAt("V1__create.sql"));
         assertThatIllegalArgumentException().isThrownBy(() -> startFrom(source, options, -1));
         try (Member first = startFrom(source, options, 0);
-                Member second = options.dataDir(dir.resolve("b")).join(ADDRESS, first.self().address())) {
+                Member second = options.dataDir(dir.resolve("b"))
+                        .join(ADDRESS, first.self().address())) {
             assertThat(SERVICE.of(second).submit(new Run(ALL.sql()))).isEqualTo("7|2");
             assertThat(SERVICE.of(second).read(ALL)).isEqualTo("7|2");
         }
@@ -193,11 +205,19 @@ final class MigratingClusterTest {
         }
         Path source = Files.createDirectory(dir.resolve("import"));
         try (Stream<Path> files = Files.walk(dir.resolve("scratch"))) {
-            Files.copy(files.filter(file -> file.toString().endsWith(".file")).findAny().orElseThrow(), source.resolve("data.db"));
+            Files.copy(
+                    files.filter(file -> file.toString().endsWith(".file"))
+                            .findAny()
+                            .orElseThrow(),
+                    source.resolve("data.db"));
         }
-        RaftOptions moved = release(service.transactional(database).onDeadline(
-                db -> Long.valueOf(rows(db, "SELECT min(ms) FROM due")),
-                (db, context) -> rows(db, "DELETE FROM due WHERE ms <= " + context.timeMs(), "UPDATE t SET n = n + changes()")));
+        RaftOptions moved = release(service.transactional(database)
+                .onDeadline(
+                        db -> Long.valueOf(rows(db, "SELECT min(ms) FROM due")),
+                        (db, context) -> rows(
+                                db,
+                                "DELETE FROM due WHERE ms <= " + context.timeMs(),
+                                "UPDATE t SET n = n + changes()")));
 
         assertThat(timeMs).isGreaterThanOrEqualTo(ageMs);
         try (Member member = startFrom(source, moved, timeMs)) {

@@ -35,7 +35,8 @@ final class MigrationFolderTest {
             String content = name.endsWith(".json") ? "[{\"tag\": \"0000_b\"}, {\"tag\": \"0000_a\"}]" : "";
             files.put(name, content.getBytes(UTF_8));
         }
-        return new MigrationFolder("db", files).migrations().stream().map(DeclaredMigration::file).toList();
+        return new MigrationFolder("db", files)
+                .migrations().stream().map(DeclaredMigration::file).toList();
     }
 
     @ParameterizedTest
@@ -53,30 +54,39 @@ final class MigrationFolderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"R__views.sql", "B2__all.sql", "V01__b.sql", "mysql/V1__a.sql", "V2__A.class", "V2__a.sql.txt"})
+    @ValueSource(
+            strings = {"R__views.sql", "B2__all.sql", "V01__b.sql", "mysql/V1__a.sql", "V2__A.class", "V2__a.sql.txt"})
     void unclearFileIsRejectedWithItsName(String name) {
-        assertThatIllegalArgumentException().isThrownBy(() -> order("V1__a.sql " + name)).withMessageContaining(name);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> order("V1__a.sql " + name))
+                .withMessageContaining(name);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "-- +goose Up\n-- down\nA;\n-- +goose Down\nB;",
-        "\uFEFF-- migrate:down\r\nB;\r\n-- migrate:up transaction:false\r\nA;",
-        "# --- !Ups\nA;\n# --- !Downs\nB;",
-        "-- it's\r-- Up\rA;\r-- Down\rB;",
-        "A;\n-- //@UNDO\nB;",
-        "/*\n-- +migrate Down\n*/ A;\n-- Down\n-- B;"
-    })
+    @ValueSource(
+            strings = {
+                "-- +goose Up\n-- down\nA;\n-- +goose Down\nB;",
+                "\uFEFF-- migrate:down\r\nB;\r\n-- migrate:up transaction:false\r\nA;",
+                "# --- !Ups\nA;\n# --- !Downs\nB;",
+                "-- it's\r-- Up\rA;\r-- Down\rB;",
+                "A;\n-- //@UNDO\nB;",
+                "/*\n-- +migrate Down\n*/ A;\n-- Down\n-- B;"
+            })
     void onlyTheUpSectionRuns(String text) {
-        assertThat(SqlText.statements(MigrationFile.sqlOf(text.getBytes(UTF_8)))).containsExactly(List.of("A"));
+        assertThat(SqlText.statements(MigrationFile.sqlOf(text.getBytes(UTF_8))))
+                .containsExactly(List.of("A"));
     }
 
     @Test
     void textIsReadCorrectlyOrRejected() {
-        assertThat(MigrationFile.sqlOf("\uFEFF'é'".getBytes(StandardCharsets.UTF_16LE))).isEqualTo("'é'");
-        assertThat(MigrationFile.sqlOf("A -- é".getBytes(StandardCharsets.ISO_8859_1))).startsWith("A");
-        assertThatThrownBy(() -> MigrationFile.sqlOf("'é'".getBytes(StandardCharsets.ISO_8859_1))).hasMessageContaining("UTF-8");
-        assertThatThrownBy(() -> MigrationFile.sqlOf("A;\n-- Down\nB;".getBytes(UTF_8))).hasMessageContaining("may undo");
+        assertThat(MigrationFile.sqlOf("\uFEFF'é'".getBytes(StandardCharsets.UTF_16LE)))
+                .isEqualTo("'é'");
+        assertThat(MigrationFile.sqlOf("A -- é".getBytes(StandardCharsets.ISO_8859_1)))
+                .startsWith("A");
+        assertThatThrownBy(() -> MigrationFile.sqlOf("'é'".getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessageContaining("UTF-8");
+        assertThatThrownBy(() -> MigrationFile.sqlOf("A;\n-- Down\nB;".getBytes(UTF_8)))
+                .hasMessageContaining("may undo");
     }
 
     @ParameterizedTest

@@ -138,7 +138,8 @@ class MemberProcess {
     }
 
     /** Responds to {@link #awaitReady} and {@link #catchUp}. Returns if the test's JVM dies. */
-    static void serve(Member member, long snapshotIndex, PrintStream toTest, Runnable linearizableRead) throws IOException {
+    static void serve(Member member, long snapshotIndex, PrintStream toTest, Runnable linearizableRead)
+            throws IOException {
         member.awaitReady(RealClock.TIMEOUT);
         toTest.println(READY + snapshotIndex);
         for (int request = System.in.read(); request >= 0; request = System.in.read()) {

@@ -71,7 +71,9 @@ final class ShopProcess extends MemberProcess {
             Outbox.deliver(member, handlers.service(), email -> send(email, directory.resolve(EMAILS)));
             HttpFront front = new HttpFront(
                     member, handlers.service(), URI.create(args[3]).getPort(), Executors.newCachedThreadPool());
-            serve(member, snapshotIndex, toTest, () -> handlers.service().of(member).read(new Shop.Unsent()));
+            serve(member, snapshotIndex, toTest, () -> handlers.service()
+                    .of(member)
+                    .read(new Shop.Unsent()));
             front.close();
             System.exit(1);
         }

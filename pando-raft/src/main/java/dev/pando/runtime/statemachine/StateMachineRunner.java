@@ -132,8 +132,7 @@ public final class StateMachineRunner
         }
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
         this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
-        this.reader = new MachineReader(
-                resources, node.commitIndex(), machines, halts, indexWaiters, this::holdsReads);
+        this.reader = new MachineReader(resources, node.commitIndex(), machines, halts, indexWaiters, this::holdsReads);
         this.snapshots = new SnapshotScheduler(
                 node,
                 resources,

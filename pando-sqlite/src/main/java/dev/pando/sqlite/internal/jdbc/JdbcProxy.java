@@ -52,7 +52,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             case "hashCode" -> System.identityHashCode(self);
             case "toString" -> "Pando's SQLite " + type.getSimpleName();
             case "isWrapperFor" -> ((Class<?>) arguments[0]).isInstance(self);
-            case "unwrap" -> unwrap((Class<?>) arguments[0]);
+            case "unwrap" -> unwrap(self, (Class<?>) arguments[0]);
             case "isClosed" -> connections.isEnded() || isClosed();
             case "isValid" -> connections.isAccessible() && !isClosed();
             case "cancel" -> null; // the driver's interrupt could hit another handler
@@ -82,7 +82,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         }
     }
 
-    private T unwrap(Class<?> wanted) throws SQLException {
+    static Object unwrap(Object proxy, Class<?> wanted) throws SQLException {
         if (!wanted.isInstance(proxy)) {
             throw new SQLException("A handler cannot use the driver's " + wanted.getSimpleName() + ". Use plain JDBC.");
         }
