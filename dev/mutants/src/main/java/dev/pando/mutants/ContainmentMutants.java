@@ -57,7 +57,7 @@ final class ContainmentMutants {
                     "The leader records the time in the log although there is no deadline.",
                     RAFT.edit(
                             "runtime/statemachine/TimerScheduler",
-                            "long earliestMs = StateMachine.NO_DEADLINE;",
+                            "long earliestMs = evaluationMs > nowMs ? evaluationMs : StateMachine.NO_DEADLINE;",
                             "long earliestMs = nowMs + 1;")),
             Mutant.of(
                     "error-in-snapshot-stops-member",

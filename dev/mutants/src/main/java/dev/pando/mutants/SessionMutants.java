@@ -39,9 +39,9 @@ final class SessionMutants {
                     "s24-table-outlives-its-leadership",
                     "A re-elected leader reuses the session table of its earlier term.",
                     RAFT.edit("runtime/append/AppendAdmission", """
+                            void leaderChanged() {
                             latestSessions = null;
-                            waiting.clear();
-                            """, "waiting.clear();")),
+                            """, "void leaderChanged() {")),
             Mutant.of(
                     "s24-client-retries-in-a-new-session",
                     "A client that reconnects retries unacknowledged appends in a new session.",
