@@ -122,12 +122,15 @@ final class Checkpoints {
      */
     void limitWriteAheadLog() {
         batches++;
-        if (isCopying || batches % BATCHES_PER_LOG_CHECK != 0) {
+        if (isCopying) {
             return;
         }
         if (isWriterExcused) {
             writer.set("wal_autocheckpoint = 1000"); // SQLite's default
             isWriterExcused = false;
+        }
+        if (batches % BATCHES_PER_LOG_CHECK != 0) {
+            return;
         }
         long bytes = logBytes();
         if (bytes < LOG_LIMIT_BYTES) {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,9 @@ final class RecordedFunctions {
 
     /** Another connection, which still has SQLite's own functions. */
     private final Link original;
+
+    /** The value of each clock keyword in the current statement, which a default needs again for each row. */
+    private final Map<String, @Nullable Object> clockValues = new HashMap<>();
 
     private long dateMs;
 
@@ -57,7 +61,7 @@ final class RecordedFunctions {
                     SqlFunction.FLAG_DETERMINISTIC,
                     (List<@Nullable Object> arguments) -> time(name, arguments));
         }
-        CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, 0, arguments -> callOriginal(name, now())));
+        CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, 0, arguments -> clock(name)));
     }
 
     private static void define(Link link, String name, int arity, int flags, Body body) {
@@ -83,6 +87,7 @@ final class RecordedFunctions {
         dateMs = date;
         inputs = ofWrite;
         unstableCalls.clear();
+        clockValues.clear();
     }
 
     /** Prepares for a read, which records nothing, and takes no random bytes from any write. */
@@ -90,6 +95,7 @@ final class RecordedFunctions {
         dateMs = date;
         inputs = null;
         unrecorded = ofReads;
+        clockValues.clear();
     }
 
     private byte[] randomBytes(int length) {
@@ -111,6 +117,10 @@ final class RecordedFunctions {
                     + " bytes, but was asked for " + length + ".");
         }
         return randomBytes((int) Math.max(1, length));
+    }
+
+    private @Nullable Object clock(String function) {
+        return clockValues.computeIfAbsent(function, name -> callOriginal(name, now()));
     }
 
     private String now() {

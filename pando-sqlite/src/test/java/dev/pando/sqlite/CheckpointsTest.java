@@ -49,6 +49,19 @@ final class CheckpointsTest {
     }
 
     @Test
+    void writeAheadLogIsReusedFromTheFirstBatchAfterACheckpoint() throws Exception {
+        int rowBytes = 5 << 20; // more than SQLite lets its log grow
+        try (TestStore db = new TestStore(live, DATABASE).at(0)) {
+            db.store.checkpoint(copy).call();
+            for (int i = 0; i < 4; i++) {
+                db.command("INSERT INTO t VALUES (zeroblob(" + rowBytes + "))");
+                db.store.endBatch();
+            }
+            assertThat(logBytes()).isLessThan(3L * rowBytes);
+        }
+    }
+
+    @Test
     void corruptPageIsReportedAndNeverEntersACheckpoint() throws Exception {
         new TestStore(live, DATABASE).at(0).close();
         corruptLastPage(live.resolve(SqliteStore.FILE));
