@@ -99,6 +99,7 @@ final class HostTest {
     }
 
     @Test
+    @Tag("extended")
     void aRestartedHostResumesItsGroupsAtItsNewAddress() {
         Host a = host("a");
         Host b = host("b");

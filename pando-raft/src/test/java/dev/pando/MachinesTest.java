@@ -187,6 +187,7 @@ final class MachinesTest {
     }
 
     @Test
+    @Tag("extended")
     void skippingAHaltingCommandResumesAllMembers() {
         try (Member first = options("a").start(":0");
                 Member second = options("b").join(":0", List.of(first.self().address()))) {

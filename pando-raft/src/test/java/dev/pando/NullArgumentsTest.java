@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Passes null for each parameter of each public method in turn, and expects the call itself to throw. */
 @Tag("real-clock")
+@Tag("extended")
 final class NullArgumentsTest {
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A factory may return the same state machine instance to several members, but only if its snapshot is empty. */
 @Tag("real-clock")
+@Tag("extended")
 final class SharedInstanceTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final MachineType<Long, Long> TYPE = new MachineType<>("function", Codec.longs(), Codec.longs());

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando start --restore --advance-index} with backups that it cannot replay. */
 @Tag("real-clock")
+@Tag("extended")
 final class RestoreBackupTest {
     @TempDir
     Path dir;

@@ -13,9 +13,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@link TermRuns} and {@link EntryCache} with plain lists. */
+@Tag("extended")
 class LogMetadataTest {
     @Test
     void termRunsAgreeWithAPlainListOfTerms() {

@@ -24,11 +24,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** How a client sends commands and queries to state machines, on virtual time. */
+@Tag("extended")
 final class CommandsTest {
     private static final MachineType<String, String> ECHO = new MachineType<>("echo", Codec.strings(), Codec.strings());
 

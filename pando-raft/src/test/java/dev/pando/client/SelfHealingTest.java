@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How soon a client leaves an unresponsive, leaderless or removed member, and when it stays. */
+@Tag("extended")
 class SelfHealingTest {
     private final ClientWorld world = new ClientWorld();
     private long electionTimeoutNanos = seconds(1);

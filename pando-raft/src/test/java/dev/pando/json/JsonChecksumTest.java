@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checksum of a JSON result ignores order and white space, and nothing else. */
+@Tag("extended")
 final class JsonChecksumTest {
     private static long of(String json) {
         return JsonCodec.of(Object.class).resultChecksum(json.replace('\'', '"').getBytes(UTF_8));

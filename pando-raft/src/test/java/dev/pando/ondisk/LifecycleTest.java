@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -97,6 +98,7 @@ final class LifecycleTest extends OnDiskFixture {
     }
 
     @Test
+    @Tag("extended")
     void instanceIsClosedBeforeItsSuccessorOpensAReceivedSnapshot() {
         Member leader = startWithCheckpoint("a", 3);
         Member replica = join(options("b", Traced::new), leader);

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Watches and listings of a map that may keep only 64 KiB of changes. A reader must get the exact result, or {@link
  * CompactedException} if changes that it needs were evicted. Each command takes the next version, from 1.
  */
+@Tag("extended")
 final class MapHistoryTest {
     /** A page size that no listing here reaches. */
     private static final int ALL_KEYS = 999;

@@ -13,9 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions, and the typed view and durations with which they are written. */
+@Tag("extended")
 final class MapTransactionTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

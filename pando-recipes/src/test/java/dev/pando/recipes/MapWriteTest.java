@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("real-clock")
+@Tag("extended")
 final class MapWriteTest {
     /** Logs and snapshots hold these bytes, and later versions must compute the same fingerprint for a retry. */
     @Test

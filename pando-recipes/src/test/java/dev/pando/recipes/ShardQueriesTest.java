@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A page of a sharded map is merged from one page of each shard. A shard's page may end early because of its size. The
  * merged page must then end there too, or the next page would skip that shard's remaining keys.
  */
+@Tag("extended")
 final class ShardQueriesTest {
     private final Sharding sharding = new Sharding("m", /* shards= */ 3);
     private final List<DirectMap> shards =

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Fuzzes a member's HTTP server, which must respond or disconnect, never return status 500, and stay alive. */
 @Tag("real-clock")
+@Tag("extended")
 final class HttpFuzzTest {
     /** The member is replaced after this many requests, because its log stays in memory. */
     private static final int MAX_REQUESTS = 20_000;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Fuzzes a member's TCP port. The member must keep running, responding and accepting local appends. */
 @Tag("real-clock")
+@Tag("extended")
 final class LiveMemberFuzzTest {
     /** The member is replaced after this many connections, because its log stays in memory. */
     private static final int MAX_CONNECTIONS = 20_000;

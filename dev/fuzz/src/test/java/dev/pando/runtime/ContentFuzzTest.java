@@ -18,8 +18,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 
 /** Fuzzes snapshot content: sessions, events, command results and state machines. */
+@Tag("extended")
 final class ContentFuzzTest {
 
     @FuzzTest

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * test controls the lock and the clock. The clock's last reading shows how long the supervisor waited before SIGKILL.
  */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("extended")
 final class LockSupervisorTest {
     /** Writes the shell's process id to the pipe that the test reads, and stays alive. */
     private static final String REPORT_AND_WAIT = "echo $$ > \"$0\"; exec sleep 600";

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks how {@link MapBudget} divides memory into the maps' default quotas. A correction is a new quota for a map, and
  * is empty if the stored quota can stay.
  */
+@Tag("extended")
 class MapBudgetTest {
     private static final long LIMIT = 64_000;
     private static final MapBudget EMPTY = MapBudget.of(LIMIT, /* reservesShares= */ false);

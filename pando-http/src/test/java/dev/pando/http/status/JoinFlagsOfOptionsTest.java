@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("real-clock")
+@Tag("extended")
 class JoinFlagsOfOptionsTest {
     @Test
     void defaultsNeedNoFlags() {

@@ -9,10 +9,12 @@ import dev.pando.lab.chaos.Call.Outcome;
 import dev.pando.testkit.oracle.CommittedWrite;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("extended")
 final class LogCheckerTest {
     /** Appends 1 and 2 were acknowledged, and 3 failed. Append 4 started last, and its outcome is unknown. */
     private static final List<AppendCall> CALLS = List.of(

@@ -13,9 +13,11 @@ import dev.pando.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How channels share a link's bandwidth and memory. */
+@Tag("extended")
 final class FlowControlTest {
     private static final Packet SHORT = payload(60_000);
 

@@ -5,9 +5,11 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.testkit.contract.TransportContract;
 import dev.pando.transport.Transport;
 import java.util.concurrent.BlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The transport contract for channels between hosts, on the in-memory network. */
+@Tag("extended")
 final class MemoryChannelContractTest extends TransportContract {
     @RegisterExtension
     static final Without UNREACHABLE_GROUPS = Without.UNREACHABLE_GROUPS;

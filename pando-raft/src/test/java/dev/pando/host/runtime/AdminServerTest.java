@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a host does with requests that rest on an outdated listing, or are invalid. */
 @Tag("real-clock")
+@Tag("extended")
 final class AdminServerTest {
     private static final MemberId OTHER = new MemberId(1, 2);
 

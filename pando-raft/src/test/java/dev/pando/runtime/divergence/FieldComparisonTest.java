@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members of two releases compare the fields that both have, in every command of a range. */
+@Tag("extended")
 final class FieldComparisonTest {
     private static final long NONE = 0;
 

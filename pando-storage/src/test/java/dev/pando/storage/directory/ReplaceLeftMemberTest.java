@@ -16,11 +16,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Moving the data of a member that left aside, so that a new member can use its directory. */
+@Tag("extended")
 final class ReplaceLeftMemberTest {
     private static final Path DIRECTORY = Path.of("/data");
     private static final Path COPY = DIRECTORY.resolve("before-rejoin");

@@ -17,12 +17,14 @@ import dev.pando.storage.wal.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Moves the only replica of a host, that of group "a", to the {@link Trash} and back, with crashes and full disks. */
+@Tag("extended")
 class TrashTest {
     // The replica that Replicas.add creates first.
     private static final ClusterId CLUSTER = new ClusterId(2, 3);

@@ -23,12 +23,14 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Like {@link CrashTest}, for several logs behind one journal: random writes, commits, checkpoints, snapshots, restarts
  * and deletions, and a crash anywhere, also during a replay. Each log must keep what a log on a disk of its own would.
  */
+@Tag("extended")
 class JournalCrashTest {
     /** For more seeds, use {@code -Dpando.journalSeeds=10000}. */
     private static final int SEEDS = Integer.getInteger("pando.journalSeeds", 60);

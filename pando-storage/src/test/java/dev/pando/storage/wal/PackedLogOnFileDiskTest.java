@@ -7,8 +7,10 @@ import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.wal.format.SegmentFormat;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class PackedLogOnFileDiskTest extends LogStoreContract {
     private final Path directory;
 

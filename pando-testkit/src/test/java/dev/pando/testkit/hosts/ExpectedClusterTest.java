@@ -8,6 +8,7 @@ import dev.pando.storage.host.TrashEntry;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The hosts a and b and a third host share the group "g". Host c runs an unrelated cluster with the same name.
  */
+@Tag("extended")
 final class ExpectedClusterTest {
     private final HostScenario scenario = HostScenario.of(4, /* seed= */ 1);
     private final SimulatedHost a = scenario.host(0);

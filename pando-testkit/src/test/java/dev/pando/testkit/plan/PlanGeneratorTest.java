@@ -8,8 +8,10 @@ import dev.pando.testkit.SimulationOptions;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class PlanGeneratorTest {
     private static final SimulationOptions DEFAULT = SimulationOptions.DEFAULT;
 

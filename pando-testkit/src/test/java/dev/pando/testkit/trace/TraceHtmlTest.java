@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 final class TraceHtmlTest {
     private static final TraceHeader HEADER = new TraceHeader("A run", 42, "abc1234", "./pando sim --seed 42", null);
     private static final String HOSTILE =

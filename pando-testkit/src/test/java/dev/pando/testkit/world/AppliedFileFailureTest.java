@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.StorageFailedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * The member records the halt, and later its end, in a file beside the log. These tests make the disk fail at those
  * writes.
  */
+@Tag("extended")
 final class AppliedFileFailureTest extends BuildsScenario {
 
     @Test

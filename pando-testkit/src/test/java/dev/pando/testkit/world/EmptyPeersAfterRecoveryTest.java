@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of three peers lose their disks. They must join the cluster that the operator recovers from the third. */
+@Tag("extended")
 final class EmptyPeersAfterRecoveryTest implements SimulatedMachine.Owner {
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final List<SimulatedMachine> peers =

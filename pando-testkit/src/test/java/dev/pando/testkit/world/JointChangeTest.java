@@ -7,12 +7,14 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.transport.Packet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Changes of several voters at once, through joint consensus (
  * 4.3).
  */
+@Tag("extended")
 final class JointChangeTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
     private final SimulatedMachine leader = cluster.leader();

@@ -12,9 +12,11 @@ import dev.pando.Leadership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code Member.onLeadership} reports when a member leads and has applied the log, and when that ends. */
+@Tag("extended")
 final class LeadershipSignalTest {
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
     private final List<Optional<Leadership>> signals = new ArrayList<>();

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Appended;
 import dev.pando.NoLeaderException;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A read on any member sees every append that was acknowledged before the read began (
  * 6.4).
  */
+@Tag("extended")
 final class LinearizableReadTest {
     @Test
     void s17_leaderDeposedDuringAPauseServesNoStaleRead() {

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member restarts with corrupt entries that the other members have compacted or never had. */
+@Tag("extended")
 final class LogRepairTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final SimulatedMachine leader = cluster.leader();

@@ -8,9 +8,11 @@ import dev.pando.Raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An installed snapshot holds the results of the commands that it covers (S26). */
+@Tag("extended")
 final class MachineInstallTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             3,

@@ -8,6 +8,7 @@ import dev.pando.RaftOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * are members that start with the same list of addresses. Empty peers, which have no data, wait before they bootstrap,
  * because an existing cluster may still connect to them.
  */
+@Tag("extended")
 final class MembershipDelaysTest {
     private static final long ELECTION_TIMEOUT_MS = 1_000;
 

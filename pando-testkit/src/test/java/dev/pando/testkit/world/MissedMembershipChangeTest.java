@@ -14,9 +14,11 @@ import dev.pando.storage.directory.Admission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients and members learn of membership changes that they missed. */
+@Tag("extended")
 final class MissedMembershipChangeTest {
     @Test
     void memberRemovedDuringAPartitionStopsOnceItHeals() {

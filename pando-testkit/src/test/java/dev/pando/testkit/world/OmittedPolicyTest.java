@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose options omit the access policy must not open a cluster that enforces one. */
+@Tag("extended")
 final class OmittedPolicyTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);

@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leadership moves to the member with the highest priority, provided that it is running and caught up. */
+@Tag("extended")
 final class PreferenceTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final SimulatedMachine first = cluster.leader();

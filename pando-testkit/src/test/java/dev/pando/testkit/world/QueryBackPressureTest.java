@@ -18,9 +18,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member sends every query result over a slow link, and computes results only as fast as the link takes them. */
+@Tag("extended")
 final class QueryBackPressureTest {
     private static final MachineType<byte[], byte[]> TYPE = new MachineType<>("filler", Codec.bytes(), Codec.bytes());
     private static final int RESULT_BYTES = 1 << 20;

@@ -11,9 +11,11 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new member replaces only a lost member, and a blocked membership change delays no other change. */
+@Tag("extended")
 final class ReplacementTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final SimulatedMachine leader = cluster.leader();

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * <p>A witness is a voter that stores the log and snapshots, but runs no state machine. The other members are full
  * members.
  */
+@Tag("extended")
 final class WitnessRoutingTest {
     /** A sum. Amounts from 100 on require version 1, so those commands also exercise the version check. */
     private static final MachineType<Long, Long> TYPE = new MachineType<>(

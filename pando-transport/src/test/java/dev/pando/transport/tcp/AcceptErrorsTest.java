@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a listener survives accept errors without spinning, and that closing it frees the port. */
 @Tag("real-clock")
+@Tag("extended")
 final class AcceptErrorsTest {
 
     /** Fails a given number of accept calls. */

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The resolver over a model of the JVM's cache, in virtual time. {@link RealDnsCacheTest} uses the real cache. */
+@Tag("extended")
 final class NameResolverTest {
     private static final List<InetAddress> OLD = HostsFile.find("x", List.of("127.0.0.2 x"));
     private static final List<InetAddress> NEW = HostsFile.find("x", List.of("127.0.0.3 x"));

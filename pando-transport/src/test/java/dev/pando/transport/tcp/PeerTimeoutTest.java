@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * is.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class PeerTimeoutTest {
     @ParameterizedTest
     @CsvSource({

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The resolver over the JVM's own cache, in a child JVM whose name service is a hosts file. */
 @Tag("real-clock")
+@Tag("extended")
 final class RealDnsCacheTest {
     @Test
     void neitherACachedAnswerNorACachedFailureHidesAChange(@TempDir Path dir) throws Exception {

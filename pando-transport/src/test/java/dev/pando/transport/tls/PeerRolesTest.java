@@ -9,6 +9,7 @@ import dev.pando.transport.testing.TestCertificates;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Matches the names in certificates against SPIFFE ids and hosts. */
+@Tag("extended")
 final class PeerRolesTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 

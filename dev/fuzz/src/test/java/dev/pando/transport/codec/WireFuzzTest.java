@@ -12,8 +12,10 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 
 /** Fuzzes the wire format: handshakes, frames and streams of frames. */
+@Tag("extended")
 final class WireFuzzTest {
     private static final Hello OFFER = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
 

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * name. An operation has two numbers: the negative <i>token</i> that its caller chose, and the id that the fleet
  * assigns, counting from 1. So {@code submit(-2, ...)} and {@code Cancel(2)} refer to the same, second operation.
  */
+@Tag("extended")
 final class MetadataMachineTest {
     /** The token of a cluster that a host creates by itself. */
     private static final long NO_OPERATION = 0;

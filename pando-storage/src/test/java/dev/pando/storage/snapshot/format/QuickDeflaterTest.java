@@ -7,9 +7,11 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the output with the JDK's inflater, which every release uses to read a snapshot. */
+@Tag("extended")
 final class QuickDeflaterTest {
     private static final int OFFSET = 20;
     private static final int MAX_BYTES = ChunkFormat.MAX_CONTENT_BYTES;
