@@ -29,6 +29,10 @@ final class EvaluationMutants {
                             "break;\n            }\n            List<byte[]> payloads",
                             "results.remove(); continue; } List<byte[]> payloads")),
             Mutant.of(
+                    "evaluation-rejects-appended-commands",
+                    "A client repeats a command that is in the log, because the rest of its packet was rejected.",
+                    RAFT.edit("runtime/append/AppendRequest", "acceptedEnd = sequence;", "")),
+            Mutant.of(
                     "evaluation-queues-a-retry",
                     "The queue forgets the sequence numbers that it holds.",
                     RAFT.edit("runtime/append/EvaluationQueue", "request.endSequence() <= next", "false"),

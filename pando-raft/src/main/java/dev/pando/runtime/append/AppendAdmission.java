@@ -99,7 +99,7 @@ final class AppendAdmission implements EvaluationQueue.Admission {
     private void propose(AppendRequest request, @Nullable EvaluationQueue queue) {
         Append append = request.append();
         MemberId sender = request.sender();
-        Consumer<AppendRefused> reject = request.reject();
+        Consumer<AppendRefused> reject = request::reject;
         if (!node.isLeader()) {
             reject.accept(rejection(append, node.rejections().notLeader(), 0));
             return;

@@ -6,15 +6,49 @@ import dev.pando.transport.Packet.AppendRefused;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One transmission of an append to the leader.
- *
- * @param sender the member whose own session the append is in; null for a client
- * @param onAppended runs after payloads have entered the log from the {@link EvaluationQueue}
- */
-record AppendRequest(Append append, @Nullable MemberId sender, Consumer<AppendRefused> reject, Runnable onAppended) {
+/** One transmission of an append to the leader. Used on the node's loop. */
+final class AppendRequest {
+    private final Append append;
+    private final @Nullable MemberId sender;
+    private final Consumer<AppendRefused> onRejected;
+    private final Runnable onAppended;
+
+    /** The sequence number after the last payload that the {@link EvaluationQueue} has appended; 0 if there is none. */
+    private long acceptedEnd;
+
+    /** @param onAppended runs after payloads have entered the log from the {@link EvaluationQueue} */
+    AppendRequest(Append append, @Nullable MemberId sender, Consumer<AppendRefused> onRejected, Runnable onAppended) {
+        this.append = append;
+        this.sender = sender;
+        this.onRejected = onRejected;
+        this.onAppended = onAppended;
+    }
+
+    Append append() {
+        return append;
+    }
+
+    /** Returns the member whose own session the append is in; null for a client. */
+    @Nullable MemberId sender() {
+        return sender;
+    }
+
+    Runnable onAppended() {
+        return onAppended;
+    }
+
     /** Returns the sequence number after the last payload. */
     long endSequence() {
         return append.firstSequence() + append.payloads().size();
+    }
+
+    void acceptBefore(long sequence) {
+        acceptedEnd = sequence;
+    }
+
+    /** Rejects only the payloads that were not accepted, because a client repeats rejected ones in its next session. */
+    void reject(AppendRefused rejection) {
+        long expected = Math.max(rejection.expected(), acceptedEnd);
+        onRejected.accept(AppendAdmission.rejection(append, rejection.refusal(), expected));
     }
 }

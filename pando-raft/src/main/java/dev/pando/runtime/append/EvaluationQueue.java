@@ -109,9 +109,9 @@ final class EvaluationQueue {
             return; // a retry, whose sender gets the outcomes of the first transmission
         }
         if (append.firstSequence() > next) {
-            request.reject().accept(AppendAdmission.outOfSequence(append, next));
+            request.reject(AppendAdmission.outOfSequence(append, next));
         } else if (!lines.hasCapacityFor(append)) {
-            request.reject().accept(AppendAdmission.rejection(append, AppendAdmission.OVERLOADED, next));
+            request.reject(AppendAdmission.rejection(append, AppendAdmission.OVERLOADED, next));
         } else {
             lines.add(request);
             if (batch == null) {
@@ -244,7 +244,7 @@ final class EvaluationQueue {
             lastEffectIndex = node.core().lastIndex();
             payloads.forEach(appended -> results.remove());
             if (session != null) {
-                afterAppend(session.id());
+                afterAppend(session);
             }
         }
         batch = null;
@@ -260,10 +260,12 @@ final class EvaluationQueue {
         return Objects.requireNonNull(lines.first(session.id())).append() == command.append() ? session : null;
     }
 
-    private void afterAppend(long session) {
-        Objects.requireNonNull(lines.first(session)).onAppended().run();
-        moveToCommand(session);
-        lines.moveToEnd(session);
+    private void afterAppend(Session session) {
+        AppendRequest request = Objects.requireNonNull(lines.first(session.id()));
+        request.acceptBefore(session.lastSequence() + 1);
+        request.onAppended().run();
+        moveToCommand(session.id());
+        lines.moveToEnd(session.id());
     }
 
     private static List<byte[]> firstProposal(Queue<Result> results) {

@@ -96,6 +96,25 @@ final class EvaluationSafetyTest extends EvaluationScenario {
     }
 
     @Test
+    void clientDoesNotRepeatACommandWhoseSessionEndedInTheMiddleOfItsPacket() {
+        deploy(second, list.register(withSum(), 0, () -> second.spendInStateMachine(4_000_000_000L)));
+        cluster.await(submit(second, "slow")); // the member's next result is then late
+        SimulatedMachine clientHost = cluster.machine();
+        ThreadlessClient client = startClient(clientHost, second, 2_000);
+        list.duringFirstRun("a", () -> cluster.runFor(100)); // ends the batch
+        list.duringFirstRun("b", () -> {
+            clientHost.pauseFor(3_000_000_000L);
+            cluster.runFor(2_500);
+            cluster.await(member(third).machine(URGENT_SUM).submitAsync(1L)); // its time expires the session
+        });
+
+        CompletableFuture<String> unused = client.submit(EvaluatedList.TYPE, "a");
+        cluster.await(client.submit(EvaluatedList.TYPE, "b"));
+
+        assertFinalState("slow a b");
+    }
+
+    @Test
     void retriesDuringAnEvaluationRunOnce() {
         list.duringFirstRun("a", () -> {
             submitAndWait(second, "b");

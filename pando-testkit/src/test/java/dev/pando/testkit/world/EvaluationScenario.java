@@ -51,9 +51,13 @@ abstract class EvaluationScenario {
     }
 
     ThreadlessClient startClient(SimulatedMachine host, long sessionTtlMs) {
+        return startClient(host, leader, sessionTtlMs);
+    }
+
+    ThreadlessClient startClient(SimulatedMachine host, SimulatedMachine via, long sessionTtlMs) {
         List<ThreadlessClient> started = new ArrayList<>();
-        host.startClient((loop, transport) -> started.add(new ThreadlessClient(
-                loop, transport, cluster.random().split(), List.of(leader.address()), sessionTtlMs)));
+        host.startClient((loop, transport) -> started.add(
+                new ThreadlessClient(loop, transport, cluster.random().split(), List.of(via.address()), sessionTtlMs)));
         return started.get(0);
     }
 
