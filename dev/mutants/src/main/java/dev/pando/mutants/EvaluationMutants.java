@@ -96,6 +96,10 @@ final class EvaluationMutants {
                             "call != null && !hasExpired(call)",
                             "call != null")),
             Mutant.of(
+                    "evaluation-waiting-session-is-evicted",
+                    "A new session evicts one whose command waits, and so discards its batch.",
+                    RAFT.edit("runtime/session/EvictionPolicy", "!isWaiting.test(session.id())", "true")),
+            Mutant.of(
                     "evaluation-queue-is-unbounded",
                     "The leader holds any number of commands.",
                     RAFT.edit("runtime/append/EvaluationQueue", "!lines.hasCapacityFor(append)", "false")),

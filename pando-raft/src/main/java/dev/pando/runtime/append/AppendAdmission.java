@@ -358,7 +358,7 @@ final class AppendAdmission implements EvaluationQueue.Admission {
             reject.accept(invalid(HaltLimit.MESSAGE));
             return;
         }
-        Refusal noSpace = owner == null ? closer.makeSpace(table) : null;
+        Refusal noSpace = owner == null ? closer.makeSpace(table, this::isWaiting) : null;
         if (noSpace != null) {
             reject.accept(noSpace);
             return;
@@ -370,6 +370,10 @@ final class AppendAdmission implements EvaluationQueue.Admission {
         } else {
             table.open(session, proposal.payloads().get(0), index, node.core().lastTimeMs());
         }
+    }
+
+    private boolean isWaiting(long session) {
+        return evaluations != null && evaluations.hasRequestsOf(session);
     }
 
     /** Proposes the entry that ends a client's session. The request is given as a renewal of that session. */

@@ -98,6 +98,10 @@ final class EvaluationQueue {
         return admission.isAccepting() ? machines.earliestDueMs(admission::mayEvaluate) : Long.MAX_VALUE;
     }
 
+    boolean hasRequestsOf(long session) {
+        return lines.has(session);
+    }
+
     boolean mustHold(Append append) {
         return machines.contains(append.machine()) || lines.has(append.session());
     }

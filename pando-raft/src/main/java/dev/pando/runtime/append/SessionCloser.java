@@ -9,6 +9,7 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet.Refusal;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,14 +54,14 @@ final class SessionCloser {
      * Evicts a client session if the table is full. Returns why no further one may be opened, or null. At protocol
      * level 1, the table itself evicts the least recently used session.
      */
-    @Nullable Refusal makeSpace(SessionTable table) {
+    @Nullable Refusal makeSpace(SessionTable table, LongPredicate isWaiting) {
         if (!table.isFull() || !isSupported()) {
             return null;
         }
-        Session victim = EvictionPolicy.victim(table, node.core().lastTimeMs());
+        Session victim = EvictionPolicy.victim(table, node.core().lastTimeMs(), isWaiting);
         if (victim == null && advanceClock()) {
             table.expire(node.core().lastTimeMs());
-            return makeSpace(table);
+            return makeSpace(table, isWaiting);
         }
         return victim == null ? ALL_LIVE : close(table, victim);
     }

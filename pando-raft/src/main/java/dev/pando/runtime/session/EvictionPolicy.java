@@ -2,6 +2,7 @@ package dev.pando.runtime.session;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +19,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A session that was used or renewed is evicted only if all less recently active sessions are protected. Unless
  *       it is overdue, it lasts at least as long as under plain LRU with one place less per older kept-alive session.
  *   <li>A flood of unused sessions evicts its own, once it has 1,024 places. A flood of used ones evicts in LRU order.
- *   <li>A new session is rejected only if all are protected, so at least 3,072 are kept alive.
+ *   <li>A new session is rejected only if all are protected, so at least 3,072 are kept alive or waiting.
  * </ul>
+ *
+ * <p>A session is <em>waiting</em>, and always protected, while the leader holds its commands for a transactional
+ * service. Its eviction would discard their batch, so that the handlers of other sessions would run again.
  */
 public final class EvictionPolicy {
     private static final int PROTECTED_RECENT = SessionTable.MAX_CLIENT_SESSIONS / 4;
@@ -27,13 +31,18 @@ public final class EvictionPolicy {
 
     private EvictionPolicy() {}
 
-    /** Returns the session to close in a full table, or null if all are protected. */
-    public static @Nullable Session victim(SessionTable table, long timeMs) {
+    /**
+     * Returns the session to close in a full table, or null if all are protected.
+     *
+     * @param isWaiting tests whether a session's commands wait for their evaluation on the leader
+     */
+    public static @Nullable Session victim(SessionTable table, long timeMs, LongPredicate isWaiting) {
         List<Session> clients = table.clients();
         long[] lastIndexes =
                 clients.stream().mapToLong(Session::lastIndex).sorted().toArray();
         long recentIndex = lastIndexes[lastIndexes.length - PROTECTED_RECENT];
         List<Session> unprotected = clients.stream()
+                .filter(session -> !isWaiting.test(session.id()))
                 .filter(session ->
                         isOverdue(session, timeMs) || (session.lastIndex() < recentIndex && !session.isRenewed()))
                 .toList();

@@ -38,8 +38,8 @@ final class EvictionPolicyTest {
     /** Opens sessions in a full table, as a leader does. */
     private void flood(long first, int count, LongConsumer afterOpening) {
         for (long session = first; session < first + count; session++) {
-            apply(SessionTable.closing(
-                    Objects.requireNonNull(EvictionPolicy.victim(table, timeMs)).id()));
+            apply(SessionTable.closing(Objects.requireNonNull(EvictionPolicy.victim(table, timeMs, id -> false))
+                    .id()));
             apply(SessionTable.opening(session, null, TTL_MS));
             afterOpening.accept(session);
         }
@@ -47,7 +47,7 @@ final class EvictionPolicyTest {
 
     /** Returns the victim's id, or 0 for none. A table restored from a snapshot has the same victim. */
     private long victim() {
-        Session victim = EvictionPolicy.victim(SessionTable.of(table.copy().sorted()), timeMs);
+        Session victim = EvictionPolicy.victim(SessionTable.of(table.copy().sorted()), timeMs, id -> false);
         return victim == null ? 0 : victim.id();
     }
 

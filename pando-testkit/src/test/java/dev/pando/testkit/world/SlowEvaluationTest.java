@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 final class SlowEvaluationTest extends EvaluationScenario {
     private static final long SESSION_TTL_MS = 900_000;
+    private static final int MAX_SESSIONS = 4_096;
 
     @Test
     void renewalOnAMemberOvertakesABacklog() {
@@ -91,6 +92,27 @@ final class SlowEvaluationTest extends EvaluationScenario {
 
         assertFinalState("a migration");
         assertThat(list.runs).containsExactly("a", "migration");
+    }
+
+    @Test
+    void newSessionsDoNotEvictOneWhoseCommandWaits() {
+        List<ThreadlessClient> clients = new ArrayList<>();
+        cluster.machine().startClient((loop, transport) -> {
+            for (int i = 0; i < MAX_SESSIONS; i++) {
+                clients.add(
+                        new ThreadlessClient(loop, transport, cluster.random().split(), List.of(leader.address())));
+            }
+        });
+        list.duringFirstRun("a", () -> {
+            for (ThreadlessClient client : clients) {
+                CompletableFuture<Long> unused = client.submit(URGENT_SUM, 1L);
+            }
+            cluster.runFor(900);
+        });
+
+        cluster.await(startClient(cluster.machine(), SESSION_TTL_MS).submit(EvaluatedList.TYPE, "a"));
+
+        assertThat(list.runs).containsExactly("a");
     }
 
     @Test
