@@ -96,6 +96,13 @@ final class EvaluationMutants {
                             "call != null && !hasExpired(call)",
                             "call != null")),
             Mutant.of(
+                    "evaluation-timeout-interrupts-the-logger",
+                    "The interrupt of a handler that has already failed closes a logger's file.",
+                    RAFT.edit(
+                            "runtime/statemachine/evaluation/BatchEvaluator",
+                            "timeout.endCall(machine.type().name()); //",
+                            "//")),
+            Mutant.of(
                     "evaluation-waiting-session-is-evicted",
                     "A new session evicts one whose command waits, and so discards its batch.",
                     RAFT.edit("runtime/session/EvictionPolicy", "!isWaiting.test(session.id())", "true")),

@@ -38,6 +38,7 @@ public final class EvaluatedList {
     private final Map<String, Runnable> firstRuns = new HashMap<>();
     private Runnable eachRun = () -> {};
     private boolean doMigrationsFail;
+    private Evaluation latestBatch;
 
     /** Returns a command that sets a deadline, until another command follows. */
     public static String dueAt(long timeMs) {
@@ -54,6 +55,11 @@ public final class EvaluatedList {
 
     public void duringEachRun(Runnable action) {
         eachRun = action;
+    }
+
+    /** Called during a run. */
+    public void logError(Throwable cause) {
+        latestBatch.logError("A handler failed.", cause);
     }
 
     public RaftOptions register(RaftOptions options) {
@@ -78,6 +84,7 @@ public final class EvaluatedList {
         @Override
         public boolean begin(Evaluation next) {
             batch = next;
+            latestBatch = next;
             evaluated = new ArrayList<>(applied);
             if (readyVersion() < batch.basis().agreedVersion() && !doMigrationsFail) {
                 batch.addEffect(run(MIGRATION, Evaluation.NO_TIMEOUT));

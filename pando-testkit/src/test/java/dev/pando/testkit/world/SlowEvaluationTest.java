@@ -116,6 +116,29 @@ final class SlowEvaluationTest extends EvaluationScenario {
     }
 
     @Test
+    void interruptOfATimeoutDoesNotReachTheLogger() {
+        List<Boolean> interrupts = new ArrayList<>();
+        Exception slowToPrint = new Exception() {
+            @Override
+            public String getMessage() {
+                while (interrupts.size() < 1_000) {
+                    cluster.runFor(1);
+                    interrupts.add(Thread.interrupted());
+                }
+                return "an error";
+            }
+        };
+        list.duringFirstRun("a", () -> {
+            cluster.runFor(EvaluatedList.TIMEOUT_MS - 500);
+            list.logError(slowToPrint);
+        });
+
+        cluster.await(submit(second, "a"));
+
+        assertThat(interrupts).hasSize(1_000).doesNotContain(true);
+    }
+
+    @Test
     void fullQueueMakesCallersRetry() {
         Set<Long> rejectedSessions = new HashSet<>();
         cluster.network().tap(new NetworkTap() {

@@ -241,6 +241,7 @@ public final class BatchEvaluator implements EffectSource {
         @Override
         public void logError(String summary, Throwable cause) {
             if (!isAbandoned(batch)) {
+                timeout.endCall(machine.type().name()); // an interrupt would close a logger's file channel
                 errors.log(summary, cause);
             }
         }
@@ -248,6 +249,7 @@ public final class BatchEvaluator implements EffectSource {
         @Override
         public void reportFailure(Failure.Kind kind, String summary, Throwable cause) {
             if (!isAbandoned(batch)) {
+                timeout.endCall(machine.type().name());
                 errors.report(machine.id(), kind, summary, cause);
             }
         }

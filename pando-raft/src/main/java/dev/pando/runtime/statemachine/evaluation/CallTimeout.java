@@ -23,11 +23,15 @@ public final class CallTimeout {
         this.calls = calls;
     }
 
-    /** Gives the call a number of its own, so that the interrupt of an earlier call cannot reach it. */
     void start(String machine, long timeoutNanos) {
+        endCall(machine);
+        current = new Call(calls.number(), clock.nanoTime(), timeoutNanos);
+    }
+
+    /** Gives the code that follows a call number of its own, so that the interrupt of an earlier call cannot reach it. */
+    void endCall(String machine) {
         calls.exit();
         calls.enter(machine, MachineCall.EVALUATE);
-        current = new Call(calls.number(), clock.nanoTime(), timeoutNanos);
     }
 
     void stop() {

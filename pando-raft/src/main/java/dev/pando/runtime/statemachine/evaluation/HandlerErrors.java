@@ -53,7 +53,6 @@ final class HandlerErrors {
         logged.add(kind);
         String omitted = unloggedCount == 0 ? "" : " Earlier errors that were not logged: " + unloggedCount + ".";
         unloggedCount = 0;
-        Thread.interrupted(); // a handler's interrupt would close a logger's file channel
         log.log(Level.WARN, Failures.contained(cause), "{}", summary + omitted);
     }
 
