@@ -133,6 +133,13 @@ final class TransactionalMachineTest {
     }
 
     @Test
+    void resultCountsWithTheSizeInWhichAClientReceivesIt() {
+        String quotes = "\"".repeat(MAX_EFFECT_BYTES / 3);
+
+        assertThat(run(app.command((counters, context) -> quotes)).get(0)).contains("maxEntryBytes");
+    }
+
+    @Test
     void handlerThatReturnsAfterItsTimeoutFailsAndTheNextOneRuns() {
         Run slow = app.command((counters, context) -> {
             leader.isCancelled = true;

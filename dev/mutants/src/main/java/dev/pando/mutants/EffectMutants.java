@@ -37,6 +37,10 @@ final class EffectMutants {
                     "A large result makes an effect exceed its entry.",
                     SERVICE.edit("effects/HandlerRun", " + outcome.length + ", " + ")),
             Mutant.of(
+                    "transaction-result-is-too-large-to-send",
+                    "A command takes effect, but its client cannot receive the result.",
+                    SERVICE.edit("effects/HandlerRun", "escapeBytes++;", "")),
+            Mutant.of(
                     "transaction-outlasts-its-timeout",
                     "A handler that has timed out still takes effect.",
                     SERVICE.edit("effects/HandlerRun", "else if (batch.isCancelled())", "else if (false)")),
