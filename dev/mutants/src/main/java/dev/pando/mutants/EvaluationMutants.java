@@ -18,6 +18,10 @@ final class EvaluationMutants {
                     "A new leader evaluates while its state machine lags.",
                     RAFT.edit("runtime/append/EvaluationQueue", "lastEffectIndex = node.appliedIndex();", "")),
             Mutant.of(
+                    "evaluation-during-a-replay",
+                    "A leader evaluates on a store that it is still rebuilding.",
+                    RAFT.edit("runtime/statemachine/evaluation/BatchEvaluator", "|| !machines.isCaughtUp()", "")),
+            Mutant.of(
                     "evaluation-outlives-its-leadership",
                     "A leader appends a batch from its earlier term.",
                     RAFT.edit("runtime/append/EvaluationQueue", "batch.cancel();", "return;")),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * A transactional service for scenarios, shared by all members. Its state is a list of commands, and each command
@@ -69,6 +71,14 @@ public final class EvaluatedList {
     /** @param version 1 for a release with a migration */
     public RaftOptions register(RaftOptions options, int version, Runnable onApply) {
         return options.machine(TYPE.withVersion(version), () -> new Replica(onApply));
+    }
+
+    /** Gives the service a directory, so that it can report corruption. */
+    public RaftOptions registerInDirectory(RaftOptions options, Consumer<MachineContext> onOpen) {
+        return options.machineInDirectory(TYPE, context -> {
+            onOpen.accept(context);
+            return new Replica(() -> {});
+        });
     }
 
     private final class Replica implements StateMachine<String, String>, Evaluator<String> {

@@ -3,10 +3,15 @@ package dev.pando.testkit.world;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.CorruptStoreException;
+import dev.pando.MachineContext;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
+import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.membership.Change;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +56,28 @@ final class EvaluationSafetyTest extends EvaluationScenario {
         leader.kill();
 
         assertThat(cluster.await(submit(second, "a"))).isEqualTo("101");
+    }
+
+    @Test
+    void leaderThatRebuildsItsStoreEvaluatesOnlyAfterTheReplay() {
+        SimulatedCluster single = SimulatedCluster.of(1, /* seed= */ 1, list.register(withSum()));
+        SimulatedMachine only = single.leader();
+        List<MachineContext> stores = new ArrayList<>();
+        List<CompletableFuture<String>> calls = new ArrayList<>();
+        RaftOptions release = list.registerInDirectory(withSum(), store -> {
+            stores.add(store);
+            if (stores.size() == 2) {
+                calls.add(submit(only, "b"));
+                single.runFor(200);
+            }
+        });
+        single.restart(only, options -> release.dataDir(Path.of("/" + only)));
+        single.await(submit(only, "a"));
+
+        stores.get(0).reportCorruption(new CorruptStoreException("A page is corrupt.", new IOException()));
+        single.runUntil(() -> !calls.isEmpty(), 10_000, "the store is rebuilt");
+
+        assertThat(single.await(calls.get(0))).isEqualTo("2");
     }
 
     @ParameterizedTest
