@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.AccessDeniedException;
+import dev.pando.AccessRole;
 import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
 import dev.pando.Machine;
@@ -45,7 +47,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("real-clock")
 final class TransactionalClusterTest {
+    private static final Service WITH_CLEAR =
+            Counters.SERVICE.command("clear", Clear.class).requireRole(AccessRole.ADMIN, Clear.class);
+
     private final Counters app = new Counters();
+
+    record Clear() implements Command<Long> {}
 
     private static RaftOptions options(Handlers<?, ?> handlers) {
         return handlers.register(Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT));
@@ -126,6 +133,26 @@ final class TransactionalClusterTest {
                     .hasMessageContainingAll("4096", "maxEntryBytes");
             assertThat(on(cluster.restart(cluster.member(0), options)).submit(large))
                     .isEqualTo("1");
+        }
+    }
+
+    @Test
+    void commandWithoutItsRoleIsNotRunAndItsNeighboursAre(@TempDir Path dir) {
+        Handlers<?, ?> handlers = app.handlers(WITH_CLEAR, new MapStore.Declared(List.of()))
+                .onCommand(Clear.class, (counters, clear) -> counters.remove("a"));
+        RaftOptions options = options(handlers)
+                .dataDir(dir)
+                .segmentBytes(1 << 20)
+                .authorizer((principal, role, group, machine) -> role != AccessRole.ADMIN);
+        try (Member member = options.start("127.0.0.1:0");
+                PandoClient client = PandoClient.connect(member.self().address())) {
+            ServiceClient service = WITH_CLEAR.of(client);
+            CompletableFuture<String> before = service.submitAsync(app.increment("a"));
+            CompletableFuture<Long> denied = service.submitAsync(new Clear());
+            CompletableFuture<String> after = service.submitAsync(app.increment("a"));
+
+            assertThatThrownBy(denied::join).hasCauseInstanceOf(AccessDeniedException.class);
+            assertThat(List.of(before.join(), after.join())).containsExactly("1", "2");
         }
     }
 
