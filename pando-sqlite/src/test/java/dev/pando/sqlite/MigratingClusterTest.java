@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Listener;
 import dev.pando.Member;
+import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
@@ -105,6 +106,25 @@ final class MigratingClusterTest {
             cluster.members().forEach(member -> awaitRows(member, "1 2 3"));
             Member edited = cluster.restart(cluster.member(0), release(FIRST.migration(1, "DELETE FROM t")));
             assertThat(SERVICE.of(edited).read(ALL)).isEqualTo("1 2 3");
+        }
+    }
+
+    @Test
+    void afterTheSecondMigrationOfAReleaseFailsTheFirstRemainsAndTheOldReleaseStarts() {
+        Service gated = SERVICE.since(1, Run.class, run -> run.sql().contains("first"));
+        Sqlite failing = FIRST.migration(1, "ALTER TABLE t ADD first DEFAULT 7")
+                .migration(2, "ALTER TABLE t ADD second; CREATE UNIQUE INDEX i ON t (n)");
+        try (TestCluster cluster = TestCluster.start(1, release(FIRST))) {
+            SERVICE.of(cluster.member(0)).submit(new Run("INSERT INTO t VALUES (1), (1)"));
+            ServiceClient upgraded = gated.of(cluster.restart(cluster.member(0), release(gated.transactional(failing))));
+            assertThat(upgraded.awaitAsync(ALL, "1|7 1|7"::equals)).succeedsWithin(RealClock.TIMEOUT);
+
+            assertThatThrownBy(() -> upgraded.submit(new Run("SELECT first FROM t")))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining("needs version 1");
+            Member old = cluster.restart(cluster.member(0), release(FIRST));
+            SERVICE.of(old).submit(INSERT);
+            assertThat(SERVICE.of(old).read(ALL)).isEqualTo("1|7 1|7 1|7");
         }
     }
 
