@@ -43,7 +43,7 @@ final class ErrorType implements Declarations.Declared {
     ErrorType(String name, Class<? extends RuntimeException> type, ObjectMapper mapper) {
         if (Types.isOfJdk(type) || RaftException.class.isAssignableFrom(type)) {
             throw new IllegalArgumentException(
-                    "A bug could throw that exception too, after it has changed the state. Declare a class of your own.");
+                    "A bug could throw that exception too, and would then count as an expected outcome. Declare a class of your own.");
         }
         this.name = name;
         this.type = type;
