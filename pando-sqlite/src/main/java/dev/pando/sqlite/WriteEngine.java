@@ -162,12 +162,21 @@ final class WriteEngine {
 
     private void removeTracesOfBatching(ParsedSql sql, SchemaFacts facts) throws SQLException {
         if (facts.hasVirtualTables() || !sql.isDml()) {
-            link.execute("SAVEPOINT pando_flush"); // makes a full-text index write what it has buffered
-            link.execute("RELEASE pando_flush");
+            flushFullTextIndexes();
         }
         if (sql.kind() == ParsedSql.Kind.ANALYZE) { // Pando's tables are written only when a batch is applied
             link.execute("DELETE FROM main.sqlite_stat1 WHERE tbl GLOB 'pando_*'");
             link.execute("DELETE FROM main.sqlite_stat4 WHERE tbl GLOB 'pando_*'");
+        }
+    }
+
+    /** A savepoint makes each index write what it has buffered. FTS3 and FTS4 then reset the last row id. */
+    private void flushFullTextIndexes() throws SQLException {
+        long ofWrite = lastRowId();
+        link.execute("SAVEPOINT pando_flush");
+        link.execute("RELEASE pando_flush");
+        if (lastRowId() != ofWrite) {
+            scratch.setLastRowId(ofWrite);
         }
     }
 

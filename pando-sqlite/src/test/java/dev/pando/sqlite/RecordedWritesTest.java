@@ -130,6 +130,20 @@ class RecordedWritesTest extends RecordedFixture {
         assertThat(pair.replicated("SELECT count(*) > 8 FROM f_data")).isEqualTo("1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fts3", "fts4", "fts5"})
+    void aFullTextIndexKeepsTheGeneratedKey(String module) throws Exception {
+        pair.migrate("CREATE VIRTUAL TABLE f USING " + module + "(v);"
+                + "CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO f VALUES (new.v); END");
+        pair.evaluate(db -> {
+            PreparedStatement insert = db.prepareStatement("INSERT INTO t VALUES (41, 'a')");
+            assertThat(insert.executeUpdate()).isEqualTo(1);
+            assertThat(insert.getGeneratedKeys().getLong(1)).isEqualTo(41);
+            rows(db, insert("last_insert_rowid()"));
+        });
+        assertThat(pair.replicated(VALUES)).isEqualTo("a 41");
+    }
+
     @Test
     void theClockGivesTheDateOfTheAttempt() throws Exception {
         pair.migrate("""

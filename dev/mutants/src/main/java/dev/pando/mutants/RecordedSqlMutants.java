@@ -69,6 +69,10 @@ final class RecordedSqlMutants {
                     "The rows of a full-text index depend on the batches.",
                     SQLITE.edit("WriteEngine", "facts.hasVirtualTables() || !sql.isDml()", "false")),
             Mutant.of(
+                    "transaction-sql-full-text-resets-the-row-id",
+                    "FTS3 and FTS4 make each generated key 0.",
+                    SQLITE.edit("WriteEngine", "scratch.setLastRowId(ofWrite);", "")),
+            Mutant.of(
                     "transaction-sql-clock-is-local",
                     "Each member reads its own clock.",
                     SQLITE.edit("RecordedFunctions", "Instant.ofEpochMilli(dateMs)", "Instant.now()")),
