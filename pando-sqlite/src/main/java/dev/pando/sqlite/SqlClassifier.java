@@ -5,6 +5,7 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql.Kind;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /** Classifies the statements of transactional handlers. A statement counts as a write unless it provably is none. */
@@ -81,6 +82,7 @@ final class SqlClassifier {
 
     private static ParsedSql write(Kind kind, String text, List<String> tokens) {
         Set<String> names = namesIn(tokens);
+        configTableOf(tokens).ifPresent(names::add);
         String objection = names.stream()
                 .filter(SqlClassifier::isLocalTable)
                 .findFirst()
@@ -88,6 +90,25 @@ final class SqlClassifier {
                         + ", which belongs to Pando or differs between members. Read it with a SELECT of its own.")
                 .orElse(null);
         return new ParsedSql(kind, text, "", names, objection);
+    }
+
+    /** Returns the table in which FTS5 stores an option that is set with {@code INSERT INTO t (t, rank)}. */
+    private static Optional<String> configTableOf(List<String> tokens) {
+        int into = tokens.indexOf("INTO");
+        if (into < 0) {
+            return Optional.empty();
+        }
+        List<String> rest = tokens.subList(into, tokens.size());
+        int open = rest.indexOf("(");
+        int close = rest.indexOf(")");
+        if (open < 0 || close < open) {
+            return Optional.empty();
+        }
+        String table = unquote(rest.get(open - 1));
+        List<String> columns =
+                rest.subList(open, close).stream().map(SqlClassifier::unquote).toList();
+        boolean setsOption = columns.contains(table) && columns.contains("RANK");
+        return setsOption ? Optional.of(table + "_CONFIG") : Optional.empty();
     }
 
     private static boolean isLocalTable(String name) {

@@ -145,6 +145,18 @@ class RecordedWritesTest extends RecordedFixture {
     }
 
     @Test
+    void aFullTextIndexForgetsAnOptionThatWasRolledBack() throws Exception {
+        pair.migrate("CREATE VIRTUAL TABLE f USING fts5(a, b); INSERT INTO f VALUES ('x', 'y'), ('y', 'x')");
+        pair.evaluate(
+                "BEGIN",
+                "INSERT INTO main.\"f\" (f, rank) VALUES ('rank', 'bm25(1, 9)')",
+                "SELECT * FROM f('x')",
+                "ROLLBACK");
+        pair.evaluate("INSERT INTO t (v) SELECT rowid FROM f('x') ORDER BY rank");
+        assertThat(pair.replicated(VALUES)).isEqualTo("1 2");
+    }
+
+    @Test
     void theClockGivesTheDateOfTheAttempt() throws Exception {
         pair.migrate("""
                 CREATE TABLE u (a DEFAULT CURRENT_TIMESTAMP, b DEFAULT (unixepoch('subsec')), c DEFAULT (strftime('%f')));

@@ -73,6 +73,10 @@ final class RecordedSqlMutants {
                     "FTS3 and FTS4 make each generated key 0.",
                     SQLITE.edit("WriteEngine", "scratch.setLastRowId(ofWrite);", "")),
             Mutant.of(
+                    "transaction-sql-full-text-option-stays-cached",
+                    "The leader ranks with an option that was rolled back.",
+                    SQLITE.edit("SqlClassifier", "configTableOf(tokens).ifPresent(names::add);", "")),
+            Mutant.of(
                     "transaction-sql-clock-is-local",
                     "Each member reads its own clock.",
                     SQLITE.edit("RecordedFunctions", "Instant.ofEpochMilli(dateMs)", "Instant.now()")),

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param text what SQLite compiles, which may be a replacement for the handler's SQL
  * @param argument the name of a savepoint or a setting; otherwise empty
- * @param names the words and quoted names in a write, in upper case
+ * @param names the words and quoted names in a write, and any table of FTS5 options that it changes, in upper case
  * @param objection why no handler may run the statement; null if it is allowed
  */
 public record ParsedSql(
