@@ -11,6 +11,8 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteUpdateListener;
 import org.sqlite.core.Codes;
@@ -28,6 +30,10 @@ final class RowChecks implements SQLiteUpdateListener {
             + " t.sql LIKE '%without%rowid%' OR instr(lower(t.sql), '_rowid_') FROM " + SchemaFacts.OBJECTS + " o JOIN "
             + SchemaFacts.OBJECTS + " t ON t.db = o.db AND t.name = o.tbl_name COLLATE NOCASE AND t.type = 'table'"
             + " WHERE o.rootpage > 0 AND o.sql NOT NULL";
+    private static final String NEWEST_COLUMNS =
+            "SELECT name FROM pragma_table_info((SELECT name FROM main.sqlite_schema"
+                    + " WHERE type = 'table' ORDER BY rowid DESC LIMIT 1), 'main')";
+    private static final Pattern HIGH_NUMBERED_COLUMN = Pattern.compile("(?s)(.*):\\d{2,}");
 
     private final Link link;
     private final RecordedFunctions functions;
@@ -70,6 +76,9 @@ final class RowChecks implements SQLiteUpdateListener {
                 throw new SQLException(highestRowId(table.getKey()));
             }
         }
+        if (!sql.isDml() && sql.names().containsAll(List.of("TABLE", "SELECT"))) {
+            verifyColumnNames();
+        }
         if (functions.unstableCalls.isEmpty()) {
             return;
         }
@@ -83,6 +92,18 @@ final class RowChecks implements SQLiteUpdateListener {
                 repeat(stored, "");
             } else if (rowIds != null) {
                 repeat(stored, " WHERE _rowid_ BETWEEN " + rowIds.getMin() + " AND " + rowIds.getMax());
+            }
+        }
+    }
+
+    /** {@code CREATE TABLE AS} renames duplicates of a column from {@code id:1} to {@code id:4}, and then at random. */
+    private void verifyColumnNames() throws SQLException {
+        List<String> columns = link.query(NEWEST_COLUMNS, row -> row.getString(1));
+        for (String column : columns) {
+            Matcher numbered = HIGH_NUMBERED_COLUMN.matcher(column);
+            if (numbered.matches() && columns.contains(numbered.group(1) + ":4")) {
+                throw new SQLException("The new table has more than five columns named " + numbered.group(1)
+                        + ", so SQLite would rename them at random. Give each its own name with AS.");
             }
         }
     }

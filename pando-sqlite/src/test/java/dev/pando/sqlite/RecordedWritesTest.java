@@ -157,6 +157,15 @@ class RecordedWritesTest extends RecordedFixture {
     }
 
     @Test
+    void aTableCannotGetRandomColumnNames() throws Exception {
+        String fiveIds = "CREATE TABLE u AS SELECT id AS \"12:30\", id, id, id, id, id";
+        pair.evaluate(db -> fails(db, fiveIds + ", id FROM t", "at random"));
+        pair.evaluate(fiveIds + " FROM t");
+        assertThat(pair.leader.<String>inspect(pair.attempt, db -> rows(db, "SELECT name FROM pragma_table_info('u')")))
+                .isEqualTo("12:30 id id:1 id:2 id:3 id:4");
+    }
+
+    @Test
     void theClockGivesTheDateOfTheAttempt() throws Exception {
         pair.migrate("""
                 CREATE TABLE u (a DEFAULT CURRENT_TIMESTAMP, b DEFAULT (unixepoch('subsec')), c DEFAULT (strftime('%f')));

@@ -77,6 +77,10 @@ final class RecordedSqlMutants {
                     "The leader ranks with an option that was rolled back.",
                     SQLITE.edit("SqlClassifier", "configTableOf(tokens).ifPresent(names::add);", "")),
             Mutant.of(
+                    "transaction-sql-column-names-are-random",
+                    "Each member gives a new table other column names.",
+                    SQLITE.edit("RowChecks", "verifyColumnNames();", "")),
+            Mutant.of(
                     "transaction-sql-clock-is-local",
                     "Each member reads its own clock.",
                     SQLITE.edit("RecordedFunctions", "Instant.ofEpochMilli(dateMs)", "Instant.now()")),
