@@ -19,6 +19,10 @@ final class MigrationFile {
     /** Some tools take this for the start of a section, and others for a comment. */
     private static final Pattern PLAIN_MARKER = Pattern.compile("(?i)--[-=\\s]*(up|down)(?: migration)?[-=:\\s]*");
 
+    /** The end of a statement for Drizzle, goose or sql-migrate. */
+    private static final Pattern STATEMENT_END =
+            Pattern.compile("(?i)\\s*--(> statement-breakpoint|\\s*\\+(goose|migrate)\\s+StatementEnd)");
+
     /** Matches a comment that fills a line as group 1, and consumes the text in which no such comment can begin. */
     private static final Pattern COMMENT_LINE = Pattern.compile(
             "(?m)^[ \\t]*((?:#[ \\t]*)?--.*)|--.*|'[^']*'|\"[^\"]*\"|`[^`]*`|\\[[^\\]]*]|/\\*(?s:.*?)\\*/");
@@ -31,7 +35,16 @@ final class MigrationFile {
     static String sqlOf(byte[] content) {
         String text = decode(content).replaceFirst("^\uFEFF", "");
         boolean hasLineFeeds = text.contains("\n"); // only a line feed ends a comment for SQLite
-        return upSectionsOf(hasLineFeeds ? text : text.replace('\r', '\n'));
+        String upSections = upSectionsOf(hasLineFeeds ? text : text.replace('\r', '\n'));
+        return withSemicolons(upSections);
+    }
+
+    /** A tool that splits a file at its own markers needs no semicolon there. */
+    private static String withSemicolons(String text) {
+        return COMMENT_LINE.matcher(text).replaceAll(match -> {
+            boolean endsStatement = STATEMENT_END.matcher(match.group()).lookingAt();
+            return endsStatement ? ";$0" : "$0";
+        });
     }
 
     /** PowerShell redirects output as UTF-16 with a byte order mark. */

@@ -77,6 +77,15 @@ final class MigrationFolderTest {
                 .containsExactly(List.of("A"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--> statement-breakpoint", "-- +goose StatementEnd", "-- +migrate StatementEnd"})
+    void markerOfAToolEndsAStatementWithoutASemicolon(String marker) {
+        String quoted = "'\n" + marker + "\n'";
+        String text = "A\n" + marker + "\nB; " + marker + "\r\nC " + quoted + " /* " + marker + " */ D " + marker;
+        assertThat(SqlText.statements(MigrationFile.sqlOf(text.getBytes(UTF_8))))
+                .containsExactly(List.of("A"), List.of("B"), List.of("C", quoted, "D"));
+    }
+
     @Test
     void textIsReadCorrectlyOrRejected() {
         assertThat(MigrationFile.sqlOf("\uFEFF'é'".getBytes(StandardCharsets.UTF_16LE)))
