@@ -40,7 +40,8 @@ final class MigrationHistory {
                         row -> new Row(row.getInt(1), row.getLong(2), row.getString(3)))
                 .forEach(row -> rows.put(row.version, row));
         isInitializing = rows.isEmpty()
-                || link.count("SELECT initializing FROM pando_migrations ORDER BY version DESC LIMIT 1") != 0;
+                ? !hasApplicationTables(link) // a command may have created some after the first migration failed
+                : link.count("SELECT initializing FROM pando_migrations ORDER BY version DESC LIMIT 1") != 0;
     }
 
     static boolean existsIn(Link link) {

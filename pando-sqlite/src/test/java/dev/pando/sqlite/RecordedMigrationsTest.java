@@ -117,6 +117,22 @@ final class RecordedMigrationsTest {
     }
 
     @Test
+    void restartedMemberServesTheTablesOfCommandsAlthoughNoMigrationHasSucceeded() throws Exception {
+        NavigableMap<Integer, DeclaredMigration> declared = new TreeMap<>();
+        declared.put(1, new DeclaredMigration("", connection -> rows(connection, "DELETE FROM missing")));
+        RecordedStore.Provider failing = new RecordedStore.Provider(declared, OptionalInt.empty(), true);
+        try (MigratingStore db = new MigratingStore(dir, failing)) {
+            db.store.applyFailedMigration();
+            db.command("CREATE TABLE t AS SELECT 7");
+        }
+
+        try (MigratingStore db = new MigratingStore(dir, failing)) {
+            assertThat(db.store.holdsReads()).isFalse();
+            assertThat(db.query("SELECT * FROM t")).isEqualTo("7");
+        }
+    }
+
+    @Test
     void invalidSqlStopsTheStartButAMigrationThatNeedsRealDataDoesNot() throws Exception {
         Sqlite needsData = FIRST.migration(1, "INSERT INTO c SELECT * FROM made_by_a_command");
         assertThatThrownBy(() -> new MigratingStore(dir.resolve("a"), needsData.migration(2, "CREATE TABEL x (n)")))
