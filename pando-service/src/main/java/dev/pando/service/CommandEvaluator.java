@@ -67,6 +67,9 @@ final class CommandEvaluator<W> {
         UsedKey used = batch.newKeys.containsKey(key.id()) ? batch.newKeys.get(key.id()) : keys.find(key.id());
         try {
             key.check(used, keys.size() + batch.newKeys.size(), service.name());
+            if (used == null) {
+                store.checkNewKey();
+            }
         } catch (CommandRejectedException e) {
             return rejection(run, request, e);
         }

@@ -1,6 +1,5 @@
 package dev.pando.service;
 
-import dev.pando.CommandContext;
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
 import dev.pando.service.effects.Effect;
@@ -18,6 +17,9 @@ final class DeadlineEvaluator<W, V> {
     /** Limits the rate of a handler that leaves its deadline due, while there are no commands. */
     private static final long MIN_INTERVAL_MS = 20;
 
+    /** Batches are scheduled in replicated time, so the leader notices a change of its clock only after this time. */
+    private static final long MAX_DATE_WAIT_MS = 60_000;
+
     private static final long FIRST_BACKOFF_MS = 1_000;
     private static final long MAX_BACKOFF_MS = 60_000;
 
@@ -26,10 +28,13 @@ final class DeadlineEvaluator<W, V> {
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
 
-    /** The next deadline; valid unless {@link #isStale}. */
+    /** The next deadline, as a date or in replicated time; valid unless {@link #isStale}. */
     private long nextMs = StateMachine.NO_DEADLINE;
 
     private boolean isStale;
+
+    /** The deadline for which the handler last ran. */
+    private long handledMs = StateMachine.NO_DEADLINE;
 
     /** After a failure, no code runs for deadlines before this replicated time. */
     private long retryAtMs;
@@ -58,16 +63,18 @@ final class DeadlineEvaluator<W, V> {
         if (deadlines == null || dueMs > batch.leader.basis().timeMs()) {
             return;
         }
-        Handlers.VoidHandler<W, CommandContext> handler = deadlines.handler();
+        Handlers.VoidContextHandler<W, Long> handler = deadlines.handler();
         HandlerRun run = batch.startRun(timeoutNanos, 0);
+        long nowMs = deadlines.areDates() ? Math.max(nextMs, run.dateMs()) : run.timeMs();
         byte[] changes;
         try {
-            changes = store.evaluate(run, state -> handler.handle(state, run));
+            changes = store.evaluate(run, state -> handler.handle(state, nowMs, run));
         } catch (Throwable thrown) {
             failed(batch, run, thrown);
             return;
         }
         succeeded(batch);
+        handledMs = nextMs;
         Effect effect = run.toEffect(Effect.DEADLINE, null, changes);
         if (!effect.changesNothing()) {
             batch.leader.addEffect(batch.link(effect));
@@ -77,16 +84,19 @@ final class DeadlineEvaluator<W, V> {
 
     /** Returns when the next batch is due for a deadline. */
     long nextBatchMs(TransactionBatch batch) {
-        return Math.max(findNext(batch), batch.leader.basis().timeMs() + MIN_INTERVAL_MS);
+        long dueMs = findNext(batch);
+        long intervalMs = nextMs > handledMs ? 0 : MIN_INTERVAL_MS;
+        return Math.max(dueMs, batch.leader.basis().timeMs() + intervalMs);
     }
 
+    /** Returns the replicated time of the next deadline or retry. */
     private long findNext(TransactionBatch batch) {
         long nowMs = batch.leader.basis().timeMs();
         if (nowMs < retryAtMs) {
             return retryAtMs;
         }
         if (deadlines == null || !isStale) {
-            return nextMs;
+            return replicatedTimeOfNext(batch);
         }
         HandlerRun run = batch.startRun(timeoutNanos, 0);
         try {
@@ -97,10 +107,20 @@ final class DeadlineEvaluator<W, V> {
             return retryAtMs;
         }
         isStale = false;
-        if (nextMs > nowMs) {
+        long dueMs = replicatedTimeOfNext(batch);
+        if (dueMs > nowMs) {
             succeeded(batch); // a command may have removed a failing deadline
         }
-        return nextMs;
+        return dueMs;
+    }
+
+    private long replicatedTimeOfNext(TransactionBatch batch) {
+        if (deadlines == null || !deadlines.areDates() || nextMs == StateMachine.NO_DEADLINE) {
+            return nextMs;
+        }
+        long dateMs = batch.leader.dateMs();
+        long waitMs = nextMs <= dateMs ? 0 : Math.min(nextMs - dateMs, MAX_DATE_WAIT_MS);
+        return batch.leader.basis().timeMs() + waitMs;
     }
 
     private void succeeded(TransactionBatch batch) {
@@ -114,7 +134,7 @@ final class DeadlineEvaluator<W, V> {
         backoffMs = Math.min(MAX_BACKOFF_MS, Math.max(FIRST_BACKOFF_MS, 2 * backoffMs));
         retryAtMs = run.timeMs() + Math.min(spentMs, timeoutMs) + backoffMs;
         String summary = "A deadline of " + service + " failed, and changed nothing. Commands continue, and the leader"
-                + " retries the deadline. Correct the data or the code that onDeadline() received.";
+                + " retries the deadline. Correct the data or the deadline's code.";
         batch.leader.reportFailure(Failure.Kind.DEADLINE, summary, run.causeOf(thrown));
     }
 }

@@ -37,6 +37,10 @@ final class Declarations {
         return service;
     }
 
+    ObjectMapper mapper() {
+        return mapper;
+    }
+
     /** @param kind {@link Command} or {@link Query} */
     Declarations withRequest(String name, Class<?> type, Class<?> kind) {
         return adding(name, type, () -> RequestType.of(name, type, kind, mapper));
@@ -60,11 +64,15 @@ final class Declarations {
         }
     }
 
-    private void requireNew(String name, Class<?> type) {
+    static void checkName(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "A name must have 1 to 100 ASCII letters, digits, dots, hyphens and underscores.");
         }
+    }
+
+    private void requireNew(String name, Class<?> type) {
+        checkName(name);
         Declared earlier = byName.containsKey(name) ? byName.get(name) : byClass.get(type);
         if (earlier != null) {
             throw new IllegalArgumentException(

@@ -8,10 +8,12 @@ import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +70,11 @@ public final class Handlers<W, V> {
         RaftOptions register(RaftOptions options, Handlers<W, V> handlers);
     }
 
-    record Deadlines<W, V>(Store.Work<V, Long> nextMs, VoidHandler<W, CommandContext> handler) {}
+    /**
+     * @param handler receives the current time
+     * @param areDates whether times count from the epoch; otherwise they are in replicated time
+     */
+    record Deadlines<W, V>(Store.Work<V, Long> nextMs, VoidContextHandler<W, Long> handler, boolean areDates) {}
 
     Handlers(Service service, Placement<W, V> placement) {
         this(service, placement, Map.of(), Map.of(), null);
@@ -140,7 +146,49 @@ public final class Handlers<W, V> {
     }
 
     /**
-     * Lets the service act at a later {@linkplain CommandContext#timeMs replicated time}, for example to end a hold.
+     * Lets a {@linkplain Service#transactional transactional} service act at an instant, by the leader's clock. An instant
+     * that has passed during an outage is due as soon as there is a leader. If either function throws, commands
+     * continue, and the leader retries.
+     *
+     * @param next returns the earliest deadline in the state. It runs after each command, so it must be fast
+     * @param handler receives the current time, and handles and removes deadlines up to and including that time. If any
+     *     remain, it runs again
+     * @throws IllegalStateException unless the service is transactional
+     * @since 0.6
+     */
+    public Handlers<W, V> onDue(Store.Work<V, Optional<Instant>> next, VoidHandler<W, Instant> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return onDue(next, (state, now, context) -> handler.handle(state, now));
+    }
+
+    /** @since 0.6 */
+    public Handlers<W, V> onDue(Store.Work<V, Optional<Instant>> next, VoidContextHandler<W, Instant> handler) {
+        Objects.requireNonNull(next, "next");
+        Objects.requireNonNull(handler, "handler");
+        if (!(placement instanceof TransactionalPlacement)) {
+            throw new IllegalStateException("Every member runs the handlers of " + service + ", so they cannot depend on"
+                    + " a clock. Use onDeadline(), or implement it with Service.transactional().");
+        }
+        return withDeadlines(new Deadlines<>(
+                state -> next.run(state).map(Handlers::epochMsOf).orElse(StateMachine.NO_DEADLINE),
+                (state, nowMs, context) -> handler.handle(state, Instant.ofEpochMilli(nowMs), context),
+                /* areDates= */ true));
+    }
+
+    /** Rounds up, so that the handler's time is never before its deadline. */
+    private static long epochMsOf(Instant deadline) {
+        if (deadline.isBefore(Instant.EPOCH)) {
+            return 0;
+        }
+        if (deadline.isAfter(Instant.ofEpochMilli(StateMachine.NO_DEADLINE))) {
+            return StateMachine.NO_DEADLINE;
+        }
+        return deadline.plusMillis(1).minusNanos(1).toEpochMilli();
+    }
+
+    /**
+     * Like {@link #onDue}, for any service, in {@linkplain CommandContext#timeMs replicated time}. That time stops while
+     * the cluster has no leader.
      *
      * @param nextMs returns the earliest deadline in the state, or {@link StateMachine#NO_DEADLINE}. It runs after each
      *     command, so it must be fast
@@ -150,11 +198,16 @@ public final class Handlers<W, V> {
     public Handlers<W, V> onDeadline(Store.Work<V, Long> nextMs, VoidHandler<W, CommandContext> handler) {
         Objects.requireNonNull(nextMs, "nextMs");
         Objects.requireNonNull(handler, "handler");
+        return withDeadlines(
+                new Deadlines<>(nextMs, (state, nowMs, context) -> handler.handle(state, context), /* areDates= */ false));
+    }
+
+    private Handlers<W, V> withDeadlines(Deadlines<W, V> added) {
         if (deadlines != null) {
             throw new IllegalArgumentException("Service '" + service.name() + "' already has a handler for deadlines."
                     + " Handle all kinds of deadlines in that one.");
         }
-        return new Handlers<>(service, placement, commands, queries, new Deadlines<>(nextMs, handler));
+        return new Handlers<>(service, placement, commands, queries, added);
     }
 
     /**

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *         .query("stock", Stock.class)
  *         .error("out-of-stock", OutOfStock.class);
  *
- * RaftOptions options = SHOP.onHeap(Shop::new)
+ * RaftOptions options = SHOP.transactional(Tables.onHeap(ORDERS, STOCK))
  *         .onCommand(Place.class, Shop::place)
  *         .onQuery(Stock.class, Shop::stock)
  *         .register(Raft.options());
@@ -77,7 +77,7 @@ public final class Service {
     }
 
     /**
-     * Like {@link #named(String)}, with your own mapper for commands, queries, results and errors, as Kotlin's classes
+     * Like {@link #named(String)}, with your own mapper for commands, queries, results, errors and rows, as Kotlin's classes
      * need. Configure the mapper in the same way in every process.
      */
     public static Service named(String name, ObjectMapper mapper) {
@@ -170,10 +170,12 @@ public final class Service {
      * <p>The service's version is at least that of the store's last migration. A deployed service cannot switch between
      * this method and {@link #onStore}, except by an import.
      *
+     * @param store {@link Tables}, or a {@code Sqlite} database
+     * @throws IllegalArgumentException if the service's mapper cannot write or read the values of a table
      * @since 0.6
      */
     public <W, V> Handlers<W, V> transactional(TransactionalStore<W, V> store) {
-        return new Handlers<>(this, TransactionalPlacement.of(Objects.requireNonNull(store, "store")));
+        return new Handlers<>(this, TransactionalPlacement.of(Objects.requireNonNull(store, "store"), declarations.mapper()));
     }
 
     /**

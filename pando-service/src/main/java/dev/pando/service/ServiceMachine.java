@@ -119,7 +119,7 @@ abstract class ServiceMachine<W, V> extends QueryableService<V> {
             return;
         }
         Unchecked.call(() -> update(context, state -> {
-            deadlines.handler().handle(state, context);
+            deadlines.handler().handle(state, context.timeMs(), context);
             return true;
         }));
     }

@@ -8,6 +8,8 @@ import dev.pando.CommandRejectedException;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
 import dev.pando.Status.Failure;
+import dev.pando.StoreMetrics;
+import dev.pando.Usage;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.effects.Effect;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -223,6 +226,26 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
         return store.checkpoint(empty);
+    }
+
+    @Override
+    public Optional<Boolean> mayInterruptQueries() {
+        return store.mayInterruptQueries();
+    }
+
+    @Override
+    public Optional<Usage> usage() {
+        return store.usage();
+    }
+
+    @Override
+    public Optional<String> writeStall() {
+        return store.writeStall();
+    }
+
+    @Override
+    public Optional<StoreMetrics> storeMetrics() {
+        return store.storeMetrics();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.internal.service.Evaluator;
@@ -14,8 +15,9 @@ record TransactionalPlacement<W, V>(StoreProvider<W, V> provider, Duration timeo
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     @SuppressWarnings("unchecked") // a store's provider has the store's type arguments
-    static <W, V> TransactionalPlacement<W, V> of(TransactionalStore<W, V> store) {
-        return new TransactionalPlacement<>((StoreProvider<W, V>) store.provider(), DEFAULT_TIMEOUT);
+    static <W, V> TransactionalPlacement<W, V> of(TransactionalStore<W, V> store, ObjectMapper mapper) {
+        StoreProvider<W, V> provider = (StoreProvider<W, V>) store.provider();
+        return new TransactionalPlacement<>(provider.withMapper(mapper), DEFAULT_TIMEOUT);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.pando.service;
 
 /**
- * Declares where a transactional service keeps its state, such as in a {@code Sqlite} database. Only Pando's own
+ * Declares where a transactional service keeps its state, in {@link Tables} or a {@code Sqlite} database. Only Pando's own
  * modules implement this interface.
  *
  * @param <W> what the handler of a command receives to read and write

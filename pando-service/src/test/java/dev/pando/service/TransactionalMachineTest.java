@@ -20,11 +20,14 @@ import dev.pando.service.store.EffectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -250,6 +253,71 @@ final class TransactionalMachineTest {
         assertThat(leader.failures).isEmpty();
     }
 
+    /** Each counter is a deadline in nanoseconds since the epoch. The handler removes the first, and lists its time. */
+    private List<Instant> useInstants(long... deadlinesNanos) {
+        List<Instant> times = new ArrayList<>();
+        run(app.command((counters, context) -> {
+            Arrays.stream(deadlinesNanos).forEach(nanos -> counters.put("job" + counters.size(), nanos));
+            return "";
+        }));
+        machine = open(app.handlers()
+                .onDue(
+                        counters -> counters.values().stream().findFirst().map(Instant.EPOCH::plusNanos),
+                        (counters, now) -> {
+                            counters.remove(counters.keySet().iterator().next());
+                            times.add(now);
+                        }));
+        return times;
+    }
+
+    @Test
+    void instantIsDueByTheLeadersClockAndNeverEarly() {
+        List<Instant> times = useInstants(5_000_000_001L);
+        leader.timeMs = 900_000;
+        leader.dateMs = 1_000;
+        run();
+        assertThat(dueMs).isEqualTo(904_001);
+
+        leader.timeMs = dueMs;
+        leader.dateMs = 5_000;
+        assertThat(run()).isEmpty();
+
+        leader.dateMs = 5_001;
+        run();
+        assertThat(times).containsExactly(Instant.ofEpochMilli(5_001));
+        assertThat(dueMs).isEqualTo(StateMachine.NO_DEADLINE);
+    }
+
+    @Test
+    void instantThatPassedWhileReplicatedTimeStoodStillIsDueAtOnce() {
+        List<Instant> times = useInstants(3_600_000_000_000L);
+        run();
+        assertThat(dueMs).as("the next look at the clock").isEqualTo(60_000);
+
+        leader.term++;
+        leader.dateMs = 7_200_000;
+        run();
+        assertThat(times).containsExactly(Instant.ofEpochMilli(7_200_000));
+    }
+
+    @Test
+    void overdueInstantsWaitOnlyWhileTheHandlerLeavesTheSameOneDue() {
+        useInstants(-1, 1_000_000, 1_000_000, 2_000_000);
+        List<Long> waits = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            run();
+            waits.add(dueMs);
+        }
+        assertThat(waits).containsExactly(0L, 20L, 0L);
+    }
+
+    @Test
+    void instantsNeedATransactionalService() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Bank.Place.HEAP.handlers().onDue(state -> Optional.empty(), (state, now) -> {}))
+                .withMessageContaining("Service.transactional");
+    }
+
     @Test
     void migrationRunsAloneOnceAllMembersHaveItAndIsRetriedOnlyInANewTerm() {
         migrations.add(counters -> counters.put("a", 100 / counters.getOrDefault("divisor", 0L)));
@@ -292,6 +360,7 @@ final class TransactionalMachineTest {
         final Set<Failure.Kind> failures = new HashSet<>();
         long term = 1;
         long timeMs;
+        long dateMs = 7;
         int agreedVersion;
         boolean isCancelled;
 
@@ -302,7 +371,7 @@ final class TransactionalMachineTest {
 
         @Override
         public long dateMs() {
-            return 7;
+            return dateMs;
         }
 
         @Override

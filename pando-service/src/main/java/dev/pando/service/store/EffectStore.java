@@ -2,8 +2,11 @@ package dev.pando.service.store;
 
 import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
+import dev.pando.StoreMetrics;
+import dev.pando.Usage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -46,17 +49,26 @@ public interface EffectStore<W, V> extends AutoCloseable {
     <T> T inspect(Attempt attempt, Lookup<V, T> lookup) throws Exception;
 
     /** Returns the version of the last migration that was applied, or 0. It may be one that only a later release has. */
-    int migratedVersion();
+    default int migratedVersion() {
+        return 0;
+    }
 
     /** Returns the version of the first declared migration that was not applied; 0 stands for the schema. */
-    OptionalInt nextMigration();
+    default OptionalInt nextMigration() {
+        return OptionalInt.empty();
+    }
 
     /**
      * Like {@link #evaluate}, for the {@link #nextMigration}. Nothing else is evaluated in its batch.
      *
      * @param targetVersion the version up to which further migrations follow, before any command unless one fails
      */
-    byte[] evaluateMigration(Attempt attempt, int targetVersion) throws Exception;
+    default byte[] evaluateMigration(Attempt attempt, int targetVersion) throws Exception {
+        throw new IllegalStateException("The store has no migrations.");
+    }
+
+    /** @throws dev.pando.QuotaExceededException if the store has no capacity for another request key */
+    default void checkNewKey() {}
 
     /**
      * Undoes all evaluations of the batch, if there were any. If the store itself has failed during the batch, this
@@ -85,6 +97,26 @@ public interface EffectStore<W, V> extends AutoCloseable {
 
     /** See {@link FileStateMachine#checkpoint}. */
     Callable<Set<Path>> checkpoint(Path empty) throws IOException;
+
+    /** See {@link FileStateMachine#mayInterruptQueries}. */
+    default Optional<Boolean> mayInterruptQueries() {
+        return Optional.empty();
+    }
+
+    /** See {@link FileStateMachine#usage}. */
+    default Optional<Usage> usage() {
+        return Optional.empty();
+    }
+
+    /** See {@link FileStateMachine#writeStall}. */
+    default Optional<String> writeStall() {
+        return Optional.empty();
+    }
+
+    /** See {@link FileStateMachine#storeMetrics}. */
+    default Optional<StoreMetrics> storeMetrics() {
+        return Optional.empty();
+    }
 
     /** Closes the store. Any further call of this method does nothing. */
     @Override

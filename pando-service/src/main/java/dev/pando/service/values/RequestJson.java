@@ -37,7 +37,7 @@ public final class RequestJson {
     }
 
     /** A record omits its absent components, so that an old member accepts a request that does not use a new one. */
-    private static ObjectMapper omittingAbsentComponents(JavaType request, ObjectMapper mapper) {
+    static ObjectMapper omittingAbsentComponents(JavaType request, ObjectMapper mapper) {
         ObjectMapper own = mapper.copy();
         JsonInclude.Value present =
                 JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS);

@@ -1,0 +1,62 @@
+package dev.pando.service;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Some rows of a {@link Table}, in the order of their keys. Immutable: each method that narrows the scan returns a copy,
+ * and the order of those calls does not matter.
+ *
+ * <pre>{@code
+ * List<Order> latest = tx.scan(ORDERS).prefix(customer).descending().limit(10).values();
+ * }</pre>
+ *
+ * <p>An iteration sees the rows as they were when it began, so a handler may change the table meanwhile.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ * @apiNote Application API. Only Pando implements this interface.
+ * @since 0.6
+ */
+public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
+    /** Keeps this key and the higher ones. */
+    Scan<K, V> from(K key);
+
+    /** Keeps the keys that are higher than this one. */
+    Scan<K, V> after(K key);
+
+    /** Keeps this key and the lower ones. */
+    Scan<K, V> through(K key);
+
+    /** Keeps the keys that are lower than this one. */
+    Scan<K, V> before(K key);
+
+    /**
+     * Keeps the keys whose first components are equal to these. If the keys are strings, it keeps those that start with
+     * the given text.
+     *
+     * @throws IllegalArgumentException if the keys do not start with components of these types
+     */
+    Scan<K, V> prefix(Object... components);
+
+    /** Starts at the highest key. The bounds keep their meaning. */
+    Scan<K, V> descending();
+
+    /** Ends the scan after this many rows. */
+    Scan<K, V> limit(int rows);
+
+    /** Returns a stream that reads each row when it is needed. */
+    Stream<Map.Entry<K, V>> stream();
+
+    Optional<Map.Entry<K, V>> first();
+
+    /** Returns the keys, without decoding any value. */
+    List<K> keys();
+
+    List<V> values();
+
+    /** Returns a map that iterates in the scan's order. */
+    Map<K, V> toMap();
+}

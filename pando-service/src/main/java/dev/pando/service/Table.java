@@ -1,0 +1,71 @@
+package dev.pando.service;
+
+import dev.pando.service.tables.KeyCodec;
+import java.util.Objects;
+
+/**
+ * Declares a sorted map from keys to values, which a service with {@link Tables} stores. A table holds no data itself, so
+ * keep it in a constant. Handlers use it through their {@link Transaction}. Immutable.
+ *
+ * <pre>{@code
+ * static final Table<String, Card> CARDS = Table.of("cards", String.class, Card.class);
+ * }</pre>
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ * @apiNote Application API.
+ * @since 0.6
+ */
+public final class Table<K, V> {
+    private final String name;
+    private final KeyCodec<K> keys;
+    private final Class<V> valueType;
+
+    private Table(String name, KeyCodec<K> keys, Class<V> valueType) {
+        this.name = name;
+        this.keys = keys;
+        this.valueType = valueType;
+    }
+
+    /**
+     * @param name identifies the table's rows, so it must never change. It has 1 to 100 ASCII letters, digits, dots,
+     *     hyphens and underscores
+     * @param keyType a string, a number, a boolean, an enum, a {@code UUID}, an {@code Instant}, a {@code LocalDate}, or
+     *     a record or Kotlin data class of those. Keys have their natural order, except that an enum sorts by its name.
+     *     A record sorts by its first component, then by its second, and so on
+     * @param valueType a record, or another class that the service's mapper can write and read as JSON
+     * @throws IllegalArgumentException if the name or a type is not allowed
+     */
+    public static <K, V> Table<K, V> of(String name, Class<K> keyType, Class<V> valueType) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(keyType, "keyType");
+        Objects.requireNonNull(valueType, "valueType");
+        try {
+            Declarations.checkName(name);
+            if (valueType == Object.class || valueType.getTypeParameters().length > 0) {
+                throw new IllegalArgumentException("The class " + valueType.getSimpleName() + " does not state the type"
+                        + " of its content. Put it in a record, such as record Tags(List<String> tags).");
+            }
+            return new Table<>(name, new KeyCodec<>(name, keyType), valueType);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("Cannot declare table '" + name + "'. " + e.getMessage(), e);
+        }
+    }
+
+    public String name() {
+        return name;
+    }
+
+    KeyCodec<K> keys() {
+        return keys;
+    }
+
+    Class<V> valueType() {
+        return valueType;
+    }
+
+    @Override
+    public String toString() {
+        return "table '" + name + "'";
+    }
+}

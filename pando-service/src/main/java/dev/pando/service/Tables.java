@@ -1,0 +1,133 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.MachineContext;
+import dev.pando.QuotaExceededException;
+import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.StoreProvider;
+import dev.pando.service.tables.HeapBudget;
+import dev.pando.service.tables.HeapRows;
+import dev.pando.service.tables.RowStore;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Keeps the state of a {@linkplain Service#transactional transactional} service in {@link Table}s, on the heap or in
+ * RocksDB. The handlers are the same for both. Immutable.
+ *
+ * <pre>{@code
+ * Handlers<Transaction, ReadTransaction> handlers = service.transactional(Tables.onHeap(CARDS, RECEIPTS));
+ * }</pre>
+ *
+ * <p>A release may add tables. The rows of a table that a release does not declare are kept.
+ *
+ * @apiNote Application API.
+ * @since 0.6
+ */
+public final class Tables implements TransactionalStore<Transaction, ReadTransaction> {
+    private final List<Table<?, ?>> tables;
+    private final boolean isOnHeap;
+    private final OptionalLong maxBytes;
+
+    private Tables(List<Table<?, ?>> tables, boolean isOnHeap, OptionalLong maxBytes) {
+        this.tables = tables;
+        this.isOnHeap = isOnHeap;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Keeps tables on the heap, within a {@linkplain #maxBytes budget}. The log and its snapshots make them durable.
+     *
+     * @throws IllegalArgumentException if two tables have the same name
+     */
+    public static Tables onHeap(Table<?, ?>... tables) {
+        return new Tables(checked(tables), /* isOnHeap= */ true, OptionalLong.empty());
+    }
+
+    /**
+     * Keeps tables on disk, which needs the dependency {@code dev.pando:pando-rocksdb}. A member that had these tables
+     * {@linkplain #onHeap on the heap} converts them when it starts. It cannot convert them back.
+     *
+     * @throws IllegalArgumentException if two tables have the same name
+     * @throws IllegalStateException if the dependency is missing
+     */
+    public static Tables inRocksDb(Table<?, ?>... tables) {
+        try {
+            Class.forName("dev.pando.rocksdb.RocksReader", false, Tables.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException("Tables.inRocksDb() needs the dependency dev.pando:pando-rocksdb.", e);
+        }
+        return new Tables(checked(tables), /* isOnHeap= */ false, OptionalLong.empty());
+    }
+
+    private static List<Table<?, ?>> checked(Table<?, ?>... tables) {
+        Set<String> names = new HashSet<>();
+        for (Table<?, ?> table : tables) {
+            Objects.requireNonNull(table, "A table is null. Define its constant above the handlers that use it.");
+            boolean isNew = names.add(table.name());
+            if (!isNew) {
+                throw new IllegalArgumentException(
+                        "Two tables have the name '" + table.name() + "'. Give each its own name, and list it once.");
+            }
+        }
+        return List.of(tables);
+    }
+
+    /**
+     * Sets the budget of tables on the heap, as the size of their encoded keys and values. Beyond it, a command that
+     * makes the tables larger fails with {@link QuotaExceededException}, and other commands still work. By default, all
+     * services of a process share a quarter of its heap.
+     *
+     * @throws IllegalStateException if the tables are in RocksDB
+     */
+    public Tables maxBytes(long bytes) {
+        if (bytes <= 0) {
+            throw new IllegalArgumentException("The budget must be positive, but was " + bytes + ".");
+        }
+        if (!isOnHeap) {
+            throw new IllegalStateException("Only tables on the heap have a budget. Remove the call of maxBytes().");
+        }
+        return new Tables(tables, isOnHeap, OptionalLong.of(bytes));
+    }
+
+    @Override
+    public Object provider() {
+        return new Provider(Map.of());
+    }
+
+    private RowStore openRows(MachineContext context) {
+        if (!isOnHeap) {
+            return RocksRows.open(context);
+        }
+        HeapBudget budget = maxBytes.isPresent() ? HeapBudget.of(maxBytes.getAsLong()) : HeapBudget.DEFAULT_ROWS;
+        return HeapRows.open(context.directory(), budget, HeapBudget.REQUEST_KEYS);
+    }
+
+    private final class Provider implements StoreProvider<Transaction, ReadTransaction> {
+        /** Empty until {@link #withMapper}. */
+        private final Map<String, TableCodec<?, ?>> codecs;
+
+        Provider(Map<String, TableCodec<?, ?>> codecs) {
+            this.codecs = codecs;
+        }
+
+        @Override
+        public StoreProvider<Transaction, ReadTransaction> withMapper(ObjectMapper mapper) {
+            return new Provider(TableCodec.byName(tables, mapper));
+        }
+
+        @Override
+        public int lastMigration() {
+            return 0;
+        }
+
+        @Override
+        public EffectStore<Transaction, ReadTransaction> open(MachineContext context) {
+            return new TableStore(codecs, openRows(context));
+        }
+    }
+}

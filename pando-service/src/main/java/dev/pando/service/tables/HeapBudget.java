@@ -1,0 +1,39 @@
+package dev.pando.service.tables;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A limit on encoded keys and values, which several stores may share. Thread-safe. */
+public final class HeapBudget {
+    /** For the rows of all services in the process that state no budget. A snapshot can keep old rows beside them. */
+    public static final HeapBudget DEFAULT_ROWS = shareOfHeap();
+
+    /** For the request keys of all services with tables on the heap. */
+    public static final HeapBudget REQUEST_KEYS = shareOfHeap();
+
+    final long maxBytes;
+    final boolean isDefault;
+
+    private final AtomicLong usedBytes = new AtomicLong();
+
+    private HeapBudget(long maxBytes, boolean isDefault) {
+        this.maxBytes = maxBytes;
+        this.isDefault = isDefault;
+    }
+
+    private static HeapBudget shareOfHeap() {
+        return new HeapBudget(Runtime.getRuntime().maxMemory() / 4, /* isDefault= */ true);
+    }
+
+    public static HeapBudget of(long maxBytes) {
+        return new HeapBudget(maxBytes, /* isDefault= */ false);
+    }
+
+    void add(long bytes) {
+        usedBytes.addAndGet(bytes);
+    }
+
+    /** Returns a negative size while the limit is exceeded, as it can be after a change of the heap or the leader. */
+    long freeBytes() {
+        return maxBytes - usedBytes.get();
+    }
+}

@@ -1,0 +1,102 @@
+package dev.pando.service.tables;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the keys of one table. Each starts with the table's name and a zero byte. Immutable. */
+public final class KeyCodec<K> {
+    private final String table;
+    private final Class<K> declared;
+    private final KeyType type;
+    private final List<KeyPart> parts;
+    private final byte[] start;
+
+    /** @throws IllegalArgumentException if a key cannot have that class */
+    public KeyCodec(String table, Class<K> declared) {
+        this.table = table;
+        this.declared = declared;
+        this.type = KeyType.of(declared);
+        this.parts = type.parts().toList();
+        this.start = (table + '\0').getBytes(US_ASCII);
+    }
+
+    /** Returns the prefix of all the table's keys. */
+    public byte[] start() {
+        return start;
+    }
+
+    /** Returns the lowest bytes that are above all keys with a prefix. */
+    public static byte[] endOf(byte[] prefix) {
+        int length = prefix.length;
+        while (prefix[length - 1] == (byte) 0xff) {
+            length--;
+        }
+        byte[] end = Arrays.copyOf(prefix, length);
+        end[length - 1]++;
+        return end;
+    }
+
+    public byte[] encode(K key) {
+        KeyBuffer out = new KeyBuffer(start);
+        write(type, key, out, "key");
+        return out.toArray();
+    }
+
+    /** Returns the prefix of the keys that start with some components, or with a text if the keys are strings. */
+    public byte[] encodePrefix(List<Object> leading) {
+        List<KeyType> components = type instanceof KeyType.Composite composite ? composite.components() : List.of(type);
+        if (leading.size() > components.size()) {
+            throw new IllegalArgumentException("The prefix has " + leading.size() + " components, but a key of table '"
+                    + table + "' has " + components.size() + ".");
+        }
+        KeyBuffer out = new KeyBuffer(start);
+        for (int i = 0; i < leading.size(); i++) {
+            write(components.get(i), leading.get(i), out, "prefix");
+        }
+        byte[] prefix = out.toArray();
+        return declared == String.class ? Arrays.copyOf(prefix, prefix.length - 1) : prefix; // without the text's end
+    }
+
+    private void write(KeyType component, @Nullable Object value, KeyBuffer out, String what) {
+        try {
+            component.write(value, out);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("The " + what + " does not fit table '" + table + "'. " + e.getMessage(), e);
+        }
+    }
+
+    /** @throws IllegalStateException if a stored key has other parts than the declared class */
+    public void checkParts(byte[] key) {
+        ByteBuffer in = ByteBuffer.wrap(key).position(start.length);
+        for (KeyPart part : parts) {
+            if (!part.isNext(in)) {
+                throw otherType();
+            }
+            part.read(in);
+        }
+        if (in.hasRemaining()) {
+            throw otherType();
+        }
+    }
+
+    private IllegalStateException otherType() {
+        return new IllegalStateException("Table '" + table + "' has keys of another type than " + declared.getSimpleName()
+                + ". The type of a key cannot change. Declare a table with a new name, and copy the rows to it.");
+    }
+
+    /** @throws IllegalStateException if the declared class cannot hold the key */
+    @SuppressWarnings("unchecked") // Class.cast would reject a primitive class
+    public K decode(byte[] key) {
+        checkParts(key);
+        try {
+            return (K) type.read(ByteBuffer.wrap(key).position(start.length));
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new IllegalStateException(
+                    "This release cannot decode a key of table '" + table + "': " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.pando.service;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.ConcurrentQueryable;
+import dev.pando.MachineContext;
+import dev.pando.service.store.Attempt;
+import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.StoreProvider;
+import dev.pando.service.values.JsonType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/** The store of one member's tables, without the member. */
+final class OpenTables implements AutoCloseable, Attempt {
+    EffectStore<Transaction, ReadTransaction> store;
+    long maxChangeBytes = Long.MAX_VALUE;
+
+    private final Path root;
+    private final List<byte[]> batch = new ArrayList<>();
+
+    /** @param isRestored whether the directory holds a checkpoint, which RocksDB then guards against changes */
+    private record Context(Path directory, boolean[] isRestored) implements MachineContext {
+        @Override
+        public Optional<String> group() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Set<Path>> changesToCheckpoint() {
+            return isRestored[0] ? Optional.of(Set.of()) : Optional.empty();
+        }
+    }
+
+    OpenTables(Path root, Tables tables) throws IOException {
+        this.root = root;
+        open(tables, Files.createTempDirectory(root, "store"), false);
+    }
+
+    @SuppressWarnings("unchecked")
+    private void open(Tables tables, Path directory, boolean isRestored) {
+        var provider = (StoreProvider<Transaction, ReadTransaction>) tables.provider();
+        Context context = new Context(directory, new boolean[] {isRestored});
+        store = provider.withMapper(JsonType.newMapper()).open(context);
+        context.isRestored[0] = false;
+    }
+
+    void evaluate(EffectStore.Update<Transaction> handler) throws Exception {
+        batch.add(store.evaluate(this, handler));
+    }
+
+    void discard() {
+        store.rollBack();
+        batch.clear();
+    }
+
+    void commit() {
+        store.rollBack();
+        batch.stream().filter(changes -> changes.length > 0).forEach(changes -> store.apply(changes, 0));
+        store.endBatch();
+        batch.clear();
+    }
+
+    void run(EffectStore.Update<Transaction> handler) throws Exception {
+        evaluate(handler);
+        commit();
+    }
+
+    <T> T read(EffectStore.Lookup<ReadTransaction, T> query) throws Exception {
+        try (ConcurrentQueryable.Read<T> read = store.beginRead(query)) {
+            return read.run();
+        }
+    }
+
+    /** Restarts from a checkpoint, possibly with another release's tables. */
+    void restart(Tables tables) throws Exception {
+        Path checkpoint = Files.createTempDirectory(root, "store");
+        store.checkpoint(checkpoint).call();
+        restartFrom(checkpoint, tables);
+    }
+
+    void restartFrom(Path checkpoint, Tables tables) {
+        store.close();
+        open(tables, checkpoint, true);
+    }
+
+    @Override
+    public long dateMs() {
+        return 0;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return new SplittableRandom(0);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return false;
+    }
+
+    @Override
+    public void checkLimits(long changeBytes) {
+        if (changeBytes > maxChangeBytes) {
+            throw new CommandRejectedException("too large");
+        }
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

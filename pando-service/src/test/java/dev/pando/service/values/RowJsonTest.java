@@ -1,0 +1,147 @@
+package dev.pando.service.values;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Each stored document comes from another release. Single quotes stand for double ones. */
+final class RowJsonTest {
+    record Item(String name) {}
+
+    record Order(int total, Optional<Item> gift, List<Item> items, Map<String, Item> byName) {
+        static Order of(String... names) {
+            return new Order(1, Optional.empty(), List.of(names).stream().map(Item::new).toList(), Map.of());
+        }
+    }
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Lenient(int total) {}
+
+    @JsonIgnoreProperties("removed")
+    record Renamed(@JsonAlias("gift") Item present) {}
+
+    record Numbers(double real, BigDecimal decimal) {}
+
+    record Sorted(SortedSet<String> names) {}
+
+    sealed interface State {
+        record Open(int total) implements State {}
+
+        record Paid(int total) implements State {}
+    }
+
+    private static <V> String overwrite(ObjectMapper mapper, Class<V> type, String stored, V value) {
+        RowJson<V> json = new RowJson<>(type, mapper);
+        byte[] bytes = stored.replace('\'', '"').getBytes(UTF_8);
+        return new String(json.overwrite(bytes, json.decode(bytes), value), UTF_8).replace('"', '\'');
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <V> String overwrite(String stored, V value) {
+        return overwrite(JsonType.newMapper(), (Class<V>) value.getClass(), stored, value);
+    }
+
+    private static void assertCannotKeep(String stored, Object value) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> overwrite(stored, value))
+                .withMessageContaining("fields that this release does not know, [new]");
+    }
+
+    @Test
+    void missingFieldsAreEmptyAndAbsentOnesAreNotWritten() {
+        RowJson<Order> json = new RowJson<>(Order.class, JsonType.newMapper());
+        Order empty = new Order(0, Optional.empty(), null, null);
+
+        assertThat(json.decode("{}".getBytes(UTF_8)).value()).isEqualTo(empty);
+        assertThat(json.encode(empty)).asString(UTF_8).isEqualTo("{\"total\":0}");
+    }
+
+    @Test
+    void unknownFieldsStayWithTheirObjectsAtAnyDepth() {
+        String stored = "{'new':[1],'total':1,'gift':{'name':'a','new':2},'byName':{'new':{'name':'b','new':null}}}";
+        Order changed = new Order(2, Optional.of(new Item("c")), null, Map.of("new", new Item("d")));
+
+        assertThat(overwrite(stored, changed))
+                .isEqualTo("{'total':2,'gift':{'name':'c','new':2},'byName':{'new':{'name':'d','new':null}},'new':[1]}");
+    }
+
+    @Test
+    void removedPartTakesItsUnknownFieldsWithIt() {
+        String stored = "{'gift':{'name':'a','new':2},'byName':{'new':{'name':'b','new':3}},'new':4}";
+
+        assertThat(overwrite(stored, Order.of())).isEqualTo("{'total':1,'items':[],'byName':{},'new':4}");
+    }
+
+    @Test
+    void unchangedElementsKeepTheirFieldsWhereverTheyMove() {
+        String stored = "{'items':[{'name':'a','new':1},{'name':'b','new':2},{'name':'c'}]}";
+
+        assertThat(overwrite(stored, Order.of("d", "b", "a")))
+                .contains("[{'name':'d'},{'name':'b','new':2},{'name':'a','new':1}]");
+        assertThat(overwrite(stored, Order.of("b"))).contains("[{'name':'b','new':2}]");
+    }
+
+    @Test
+    void changedOrAmbiguousElementWithUnknownFieldsFails() {
+        assertCannotKeep("{'items':[{'name':'a','new':1}]}", Order.of("changed"));
+        assertCannotKeep("{'items':[{'name':'a','new':1},{'name':'a','new':2}]}", Order.of("a"));
+    }
+
+    @Test
+    void settingsThatIgnoreUnknownFieldsDoNotDropThem() {
+        ObjectMapper lenient = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+        assertThat(overwrite("{'total':1,'new':2}", new Lenient(3))).isEqualTo("{'total':3,'new':2}");
+        assertThat(overwrite(lenient, Item.class, "{'name':'a','new':2}", new Item("b")))
+                .isEqualTo("{'name':'b','new':2}");
+    }
+
+    @Test
+    void renamedAndRemovedFieldsLeaveTheRow() {
+        Renamed value = new Renamed(new Item("b"));
+
+        assertThat(overwrite("{'gift':{'name':'a'},'removed':1,'new':2}", value))
+                .isEqualTo("{'present':{'name':'b'},'new':2}");
+        assertCannotKeep("{'gift':{'name':'a','new':1}}", value);
+    }
+
+    @Test
+    void anotherCaseOfASealedTypeKeepsTheFields() {
+        RowJson<State> json = new RowJson<>(State.class, JsonType.newMapper());
+        String open = new String(json.encode(new State.Open(1)), UTF_8).replace("1", "1,\"new\":2");
+
+        String paid = overwrite(JsonType.newMapper(), State.class, open, new State.Paid(3));
+
+        assertThat(json.decode(paid.replace('\'', '"').getBytes(UTF_8)))
+                .isEqualTo(new RowJson.Decoded<>(new State.Paid(3), List.of("new")));
+    }
+
+    @Test
+    void numbersKeepEveryDigit() {
+        assertThat(overwrite("{'new':0.12345678901234567890}", new Numbers(-0.0, new BigDecimal("1.50"))))
+                .isEqualTo("{'real':-0.0,'decimal':1.50,'new':0.12345678901234567890}");
+    }
+
+    @Test
+    void valueThatWouldNotDecodeIsNotWritten() {
+        SortedSet<String> reversed = new TreeSet<>(Comparator.reverseOrder());
+        reversed.addAll(List.of("a", "b"));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new RowJson<>(Sorted.class, JsonType.newMapper()).encode(new Sorted(reversed)))
+                .withMessageContaining("lose its order");
+    }
+}
