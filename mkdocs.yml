@@ -15,6 +15,7 @@ nav:
       - guide/tutorial-testing.md
       - guide/tutorial-running.md
   - Further basics:
+      - guide/tables.md
       - guide/services.md
       - guide/transactions.md
       - guide/concepts.md
@@ -23,7 +24,6 @@ nav:
       - guide/recipes.md
       - guide/sqlite.md
       - guide/sql-libraries.md
-      - guide/sqlite-on-store.md
       - guide/spring-boot.md
       - guide/coming-from.md
   - Advanced:
@@ -31,6 +31,8 @@ nav:
       - guide/witness.md
       - guide/groups.md
       - guide/testing.md
+      - guide/on-heap.md
+      - guide/sqlite-on-store.md
       - guide/upgrading-applications.md
       - guide/state-machines.md
       - guide/application-code.md

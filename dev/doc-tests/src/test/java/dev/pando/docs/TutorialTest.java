@@ -2,11 +2,9 @@ package dev.pando.docs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.cli.Main;
 import dev.pando.cli.support.CliContext;
-import dev.pando.testkit.Violation;
 import dev.pando.testsupport.ChildJvm;
 import java.io.File;
 import java.io.IOException;
@@ -36,24 +34,13 @@ final class TutorialTest {
 
     @Test
     void bothTestsPass() throws Exception {
-        runTest(CARDS, "ClusterTest", "repeatedPaymentIsChargedOnce");
-        runTest(CARDS, "SimulationTest", "survivesFailures");
-    }
-
-    @Test
-    void onlyTheSimulationFindsTheTransientField() throws Exception {
-        String faulty = CARDS.replace("private long receipts;", "private transient long receipts;");
-
-        runTest(faulty, "ClusterTest", "repeatedPaymentIsChargedOnce");
-        assertThatThrownBy(() -> runTest(faulty, "SimulationTest", "survivesFailures"))
-                .cause()
-                .isInstanceOf(Violation.class)
-                .hasMessageContainingAll("IncompleteSnapshot", "Receipt", "seed");
+        runTest("ClusterTest", "repeatedPaymentIsChargedOnce");
+        runTest("ReleaseTest", "bugFailsOnlyItsCallsUntilTheFix");
     }
 
     @Test
     void threeServersPrintTheBalanceAndTwoCanRestart() throws Exception {
-        compile(CARDS, "Server", SERVER);
+        compile("Server", SERVER);
 
         runThreeServersAndThenTwo();
     }
@@ -66,7 +53,7 @@ final class TutorialTest {
         assertThat(exitCode).isZero();
         String withTls = SERVER.replace(".run()", block("text", ".tls(") + ".run()");
         assertThat(withTls).isNotEqualTo(SERVER);
-        compile(CARDS, "Server", withTls);
+        compile("Server", withTls);
 
         runThreeServersAndThenTwo();
     }
@@ -122,8 +109,8 @@ final class TutorialTest {
                 .get(2, TimeUnit.MINUTES);
     }
 
-    private void runTest(String cards, String className, String method) throws Exception {
-        compile(cards, className, block("java", "class " + className));
+    private void runTest(String className, String method) throws Exception {
+        compile(className, block("java", "class " + className));
         URL[] classPath = {project.toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(classPath, TutorialTest.class.getClassLoader())) {
             Class<?> test = loader.loadClass(className);
@@ -131,9 +118,9 @@ final class TutorialTest {
         }
     }
 
-    /** Compiles one of the tutorial's classes with a version of the service. */
-    private void compile(String cards, String className, String source) throws IOException {
-        Path service = Files.writeString(project.resolve("Cards.java"), cards);
+    /** Compiles one of the tutorial's classes with the service. */
+    private void compile(String className, String source) throws IOException {
+        Path service = Files.writeString(project.resolve("Cards.java"), CARDS);
         Path caller = Files.writeString(project.resolve(className + ".java"), source);
         int exitCode = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", service.toString(), caller.toString());
