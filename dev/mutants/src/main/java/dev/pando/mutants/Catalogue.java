@@ -27,6 +27,7 @@ final class Catalogue {
                     RetentionMutants.ALL,
                     MachineMutants.ALL,
                     EffectMutants.ALL,
+                    TableMutants.ALL,
                     ContainmentMutants.ALL,
                     SlowApplicationMutants.ALL,
                     DivergenceMutants.ALL,

@@ -19,6 +19,18 @@ final class Ledger {
 
     private Ledger() {}
 
+    /** Where the transactional ledger keeps its lines. */
+    enum Place {
+        MEMORY,
+        SQLITE,
+        /** These have no migrations, and their deadlines are instants. */
+        TABLES;
+
+        List<Release> releases() {
+            return this == TABLES ? List.of(Release.FIRST, Release.CHANGED) : List.of(Release.values());
+        }
+    }
+
     enum Release {
         FIRST(FIRST_API),
         /** Changes a handler and adds a command, without a version. */

@@ -6,6 +6,7 @@ import dev.pando.Status;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.service.Handlers;
+import dev.pando.sqlite.simulation.Ledger.Place;
 import dev.pando.sqlite.simulation.Ledger.Release;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.FaultTargets;
@@ -33,7 +34,7 @@ final class LedgerApplication implements Application {
     private final FaultTargets servers;
     private final Consumer<Violation> onViolation;
     private final Evidence evidence;
-    private final boolean usesSqlite;
+    private final Place place;
     private final SeededRandom random;
     private final Dates dates;
     private final Rollouts rollouts;
@@ -51,16 +52,16 @@ final class LedgerApplication implements Application {
             FaultTargets servers,
             Consumer<Violation> onViolation,
             Evidence evidence,
-            boolean usesSqlite,
+            Place place,
             int clusters) {
         this.world = world;
         this.servers = servers;
         this.onViolation = onViolation;
         this.evidence = evidence;
-        this.usesSqlite = usesSqlite;
+        this.place = place;
         this.random = world.newRandom("ledger");
         this.dates = new Dates(world);
-        this.rollouts = new Rollouts(world, servers, () -> clustersWithData() >= clusters);
+        this.rollouts = new Rollouts(world, servers, place.releases(), () -> clustersWithData() >= clusters);
         this.entriesPerSnapshot = random.nextInt(40, 400);
     }
 
@@ -75,7 +76,7 @@ final class LedgerApplication implements Application {
                 random.split(),
                 evidence,
                 onViolation);
-        Handlers<?, ?> handlers = usesSqlite ? code.onSqlite() : code.inMemory();
+        Handlers<?, ?> handlers = code.on(place);
         return handlers.register(Ledger.ORDINARY_HANDLERS.register(base))
                 .segmentBytes(16 << 10)
                 .compaction(situation -> situation.entries() >= entriesPerSnapshot);

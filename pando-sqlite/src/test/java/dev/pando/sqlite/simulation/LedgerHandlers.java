@@ -20,7 +20,12 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.io.IOException;
 import java.time.Duration;
+import dev.pando.service.ReadTransaction;
+import dev.pando.service.store.EffectStore;
+import dev.pando.sqlite.simulation.Ledger.Place;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,20 +62,39 @@ final class LedgerHandlers {
         this.onViolation = onViolation;
     }
 
-    Handlers<?, ?> inMemory() {
-        return on(new MemoryStore.Provider(machine, release.hasMigration() ? this::migrate : null), lines -> lines);
+    Handlers<?, ?> on(Place place) {
+        EffectStore.Update<Lines> migration = release.hasMigration() ? this::migrate : null;
+        return switch (place) {
+            case MEMORY -> inReplicatedTime(new MemoryStore.Provider(machine, migration), lines -> lines);
+            case SQLITE -> inReplicatedTime(SqlLines.provider(world, migration), SqlLines::new);
+            case TABLES -> onTables();
+        };
     }
 
-    Handlers<?, ?> onSqlite() {
-        return on(SqlLines.provider(world, release.hasMigration() ? this::migrate : null), SqlLines::new);
-    }
-
-    private <S> Handlers<S, S> on(StoreProvider<S, S> provider, Function<S, Lines> lines) {
+    private <S> Handlers<S, S> inReplicatedTime(StoreProvider<S, S> provider, Function<S, Lines> lines) {
         TransactionalStore<S, S> store = () -> provider;
-        Handlers<S, S> handlers = release.service
+        return withoutDeadlines(store, lines, CommandContext::timeMs)
+                .onDeadline(
+                        state -> dueMs(lines.apply(state)).orElse(StateMachine.NO_DEADLINE),
+                        (state, context) -> expire(lines.apply(state), context.timeMs()));
+    }
+
+    private Handlers<?, ?> onTables() {
+        boolean isFirst = release == Release.FIRST;
+        Function<ReadTransaction, Lines> lines = tx -> new TableLines(tx, isFirst, problem -> check(false, problem));
+        return withoutDeadlines(TableLines.declared(isFirst), lines, context -> machine.date().toEpochMilli())
+                .onDue(
+                        tx -> dueMs(lines.apply(tx)).map(Instant::ofEpochMilli),
+                        (tx, now) -> expire(lines.apply(tx), now.toEpochMilli()));
+    }
+
+    /** @param clock returns the time from which a new deadline counts */
+    private <W extends V, V> Handlers<W, V> withoutDeadlines(
+            TransactionalStore<W, V> store, Function<V, Lines> lines, ToLongFunction<CommandContext> clock) {
+        Handlers<W, V> handlers = release.service
                 .transactional(store)
                 .handlerTimeout(Duration.ofNanos(TIMEOUT_NANOS))
-                .onCommand(Post.class, (state, post, context) -> post(lines.apply(state), post, context))
+                .onCommand(Post.class, (state, post, context) -> post(lines.apply(state), post, clock.applyAsLong(context)))
                 .onQuery(Last.class, (state, query) -> lines.apply(state).last())
                 .onQuery(All.class, (state, query) -> lines.apply(state).all());
         if (release != Release.FIRST) {
@@ -79,17 +103,15 @@ final class LedgerHandlers {
         if (release.hasMigration()) {
             handlers = handlers.onCommand(Gated.class, (state, gated) -> gated(lines.apply(state), gated));
         }
-        Handlers.VoidHandler<S, CommandContext> expire = (state, context) -> expire(lines.apply(state), context);
-
-        return handlers.onDeadline(state -> dueMs(lines.apply(state)).orElse(StateMachine.NO_DEADLINE), expire);
+        return handlers;
     }
 
-    private Line post(Lines lines, Post post, CommandContext context) throws Exception {
+    private Line post(Lines lines, Post post, long nowMs) throws Exception {
         evidence.ran(post.id());
 
         Line last = lines.last();
         boolean setsDeadline = post.behaviour() == Behaviour.SETS_DEADLINE && last.dueMs() == 0;
-        long dueMs = setsDeadline ? context.timeMs() + random.skewed(1, 5_000) : last.dueMs();
+        long dueMs = setsDeadline ? nowMs + random.skewed(1, 5_000) : last.dueMs();
         Line line = last.next(post.id(), nonce(), dueMs);
         if (post.behaviour() == Behaviour.OVERSIZED) {
             evidence.failed(line);
@@ -145,10 +167,10 @@ final class LedgerHandlers {
         return Optional.of(lines.last().dueMs()).filter(dueMs -> dueMs != 0);
     }
 
-    private void expire(Lines lines, CommandContext context) throws Exception {
+    private void expire(Lines lines, long nowMs) throws Exception {
         Line last = lines.last();
         check(
-                last.dueMs() != 0 && last.dueMs() <= context.timeMs(),
+                last.dueMs() != 0 && last.dueMs() <= nowMs,
                 "the handler of deadlines ran early after " + last);
         Line line = last.next(Line.DEADLINE, nonce(), 0);
         lines.add(line, 0);

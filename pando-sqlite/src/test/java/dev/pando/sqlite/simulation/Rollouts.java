@@ -16,6 +16,7 @@ final class Rollouts {
 
     private final World world;
     private final FaultTargets servers;
+    private final List<Release> releases;
     private final BooleanSupplier hasData;
     private final SeededRandom random;
     private final Map<SimulatedMachine, Installed> installed = new HashMap<>();
@@ -26,12 +27,13 @@ final class Rollouts {
     private record Installed(int process, Release release) {}
 
     /** @param hasData whether each cluster has data. One without data activates a version before its migration */
-    Rollouts(World world, FaultTargets servers, BooleanSupplier hasData) {
+    Rollouts(World world, FaultTargets servers, List<Release> releases, BooleanSupplier hasData) {
+        this.releases = releases;
         this.hasData = hasData;
         this.world = world;
         this.servers = servers;
         this.random = world.newRandom("rollouts");
-        this.target = random.happens(900) ? Release.FIRST : Release.CORRECTED;
+        this.target = random.happens(900) ? Release.FIRST : releases.get(releases.size() - 1);
     }
 
     Release target() {
@@ -61,7 +63,7 @@ final class Rollouts {
         List<SimulatedMachine> outdated = outdated();
         boolean changesTarget = random.happens(outdated.isEmpty() ? 400 : 100);
         if (changesTarget && target != Release.CORRECTED && hasData.getAsBoolean()) {
-            target = random.oneOf(List.of(Release.values()));
+            target = random.oneOf(releases);
         } else if (!outdated.isEmpty()) {
             restart(random.oneOf(outdated));
         }

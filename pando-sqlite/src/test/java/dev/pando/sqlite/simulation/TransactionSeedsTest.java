@@ -3,6 +3,7 @@ package dev.pando.sqlite.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.sqlite.simulation.Evidence.Goal;
+import dev.pando.sqlite.simulation.Ledger.Place;
 import dev.pando.testkit.ApplicationRuns;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
@@ -62,16 +63,22 @@ final class TransactionSeedsTest {
 
     private static SimulationResult run(long seed) {
         Evidence evidence = new Evidence();
-        boolean usesSqlite = seed % 31 == 3;
         SimulationOptions options = optionsOf(seed);
         int clusters = Math.max(1, options.groups());
         SimulationResult result = ApplicationRuns.run(
                 options,
                 seed,
                 (world, servers, onViolation) ->
-                        new LedgerApplication(world, servers, onViolation, evidence, usesSqlite, clusters));
+                        new LedgerApplication(world, servers, onViolation, evidence, placeOf(seed), clusters));
         REACHED.addAll(evidence.reached);
         return result;
+    }
+
+    private static Place placeOf(long seed) {
+        if (seed % 3 == 0) {
+            return Place.TABLES;
+        }
+        return seed % 31 == 1 ? Place.SQLITE : Place.MEMORY;
     }
 
     private static SimulationOptions optionsOf(long seed) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -21,40 +22,58 @@ import java.util.stream.IntStream;
 /** Compares command rates on one cluster's leader. Turns in a rotating order spread the host's noise evenly. */
 final class Rates {
     private static final int ROUNDS = Integer.getInteger("rounds", 3);
+    private static final int WARM_UP_TURNS = 8;
     private static final long TURN_NANOS = 5_000_000_000L;
 
     /** The first is the baseline. */
-    private final List<Subject> subjects;
+    private final List<Subject> subjects = new ArrayList<>();
 
     private long submitted;
 
     private record Subject(String name, Function<Sell, CompletableFuture<?>> submit) {}
 
-    private Rates(Member leader, ServiceClient service) {
-        subjects = List.of(
-                new Subject("by hand", leader.machine(SalesMachine.TYPE)::submitAsync),
-                new Subject("by hand, one type", leader.machine(SalesMachine.ONLY_SELL)::submitAsync),
-                new Subject("service", service::submitAsync),
-                new Subject("service with keys", sell -> service.withKey("request-" + submitted)
-                        .submitAsync(sell)));
+    private Rates() {}
+
+    private void add(String name, Function<Sell, CompletableFuture<?>> submit) {
+        subjects.add(new Subject(name, submit));
     }
 
+    /** Compares a service with a state machine that is written by hand. */
     static void run(Path scratch) throws IOException {
         Handlers<Sales, Sales> handlers = Sales.asService(Duration.ofSeconds(1));
         RaftOptions options = handlers.register(Raft.options())
                 .machine(SalesMachine.TYPE, () -> new SalesMachine<>(Sales::handle))
                 .machine(SalesMachine.ONLY_SELL, () -> new SalesMachine<>(Sales::sell));
         try (ThreeMembers members = new ThreeMembers(scratch, options)) {
-            new Rates(members.leader(), handlers.service().of(members.leader())).compare();
+            Member leader = members.leader();
+            ServiceClient service = handlers.service().of(leader);
+            Rates rates = new Rates();
+            rates.add("by hand", leader.machine(SalesMachine.TYPE)::submitAsync);
+            rates.add("by hand, one type", leader.machine(SalesMachine.ONLY_SELL)::submitAsync);
+            rates.add("service", service::submitAsync);
+            rates.add("service with keys", sell -> service.withKey("request-" + rates.submitted).submitAsync(sell));
+            rates.compare(256, 16, 1);
         }
     }
 
-    private void compare() {
+    /** Compares tables on the heap with {@code onHeap}. */
+    static void runWithTables(Path scratch) throws IOException {
+        Handlers<Sales, Sales> onHeap = Sales.asService(Duration.ofSeconds(1));
+        Handlers<?, ?> tables = Sales.inTables();
+        try (ThreeMembers members = new ThreeMembers(scratch, tables.register(onHeap.register(Raft.options())))) {
+            Rates rates = new Rates();
+            rates.add("onHeap", onHeap.service().of(members.leader())::submitAsync);
+            rates.add("tables", tables.service().of(members.leader())::submitAsync);
+            rates.compare(256, 1);
+        }
+    }
+
+    private void compare(int... inFlights) {
         measure(16, 1); // warm-up
-        measure(256, 2);
+        measure(256, WARM_UP_TURNS / subjects.size());
         System.out.printf(Locale.ROOT, "Medians of %d rounds. A ratio compares two turns of the same round.%n", ROUNDS);
         System.out.println("in flight  state machine      commands/s  ratio  quartiles");
-        for (int inFlight : List.of(256, 16, 1)) {
+        for (int inFlight : inFlights) {
             double[][] rates = measure(inFlight, ROUNDS);
             for (int i = 0; i < subjects.size(); i++) {
                 report(inFlight, subjects.get(i), rates[i], rates[0]);

@@ -3,6 +3,8 @@ package dev.pando.bench.service;
 import dev.pando.service.Command;
 import dev.pando.service.Handlers;
 import dev.pando.service.Service;
+import dev.pando.service.Table;
+import dev.pando.service.Tables;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,6 +39,20 @@ final class Sales {
                 .onHeap(Sales::new)
                 .onCommand(Sell.class, Sales::sell)
                 .onCommand(Clear.class, Sales::clear);
+    }
+
+    /** Returns a service that sells in the same way, with its state in tables. */
+    static Handlers<?, ?> inTables() {
+        Table<String, Long> sold = Table.of("sold", String.class, Long.class);
+        Table<String, Long> counters = Table.of("counters", String.class, Long.class);
+        return Service.named("tables")
+                .command("sell", Sell.class)
+                .transactional(Tables.onHeap(sold, counters))
+                .onCommand(Sell.class, (tx, sell) -> {
+                    long number = tx.update(counters, "receipts", 0L, last -> last + 1);
+                    long total = tx.update(sold, sell.item(), 0L, count -> count + sell.count());
+                    return new Receipt(number, sell.item(), total);
+                });
     }
 
     Receipt sell(Sell sell) {

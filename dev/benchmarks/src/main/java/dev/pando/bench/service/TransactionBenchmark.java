@@ -115,7 +115,7 @@ public final class TransactionBenchmark {
         }
     }
 
-    private static long liveHeapBytes() {
+    static long liveHeapBytes() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }

@@ -1,0 +1,52 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.SERVICE;
+
+import java.util.List;
+
+/** Mutants of a service's tables, and of deadlines that are instants. */
+final class TableMutants {
+    private TableMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "tables-batch-forgets-earlier-handlers",
+                    "A handler does not see the changes of the one before it.",
+                    SERVICE.edit("TableStore", "evaluated = more;", "")),
+            Mutant.of(
+                    "tables-overwrite-drops-unknown-fields",
+                    "An old release drops the fields of a newer one.",
+                    SERVICE.edit("TableWriter", "if (decoded.unknownNames().isEmpty()) {", "if (true) {")),
+            Mutant.of(
+                    "tables-ambiguous-element-loses-its-fields",
+                    "A changed element of a list silently loses its unknown fields.",
+                    SERVICE.edit("values/UnknownFields", "if (mayRemain && ", "if (false && ")),
+            Mutant.of(
+                    "tables-annotation-hides-unknown-fields",
+                    "A class that ignores unknown fields drops them.",
+                    SERVICE.edit("values/RowJson", "builder.setIgnoreUnknownProperties(false);", "")),
+            Mutant.of(
+                    "tables-changed-key-type-misses-rows",
+                    "After a change of the key's type, a table seems empty.",
+                    SERVICE.edit("TableReader", "checkKeyType(table);", "")),
+            Mutant.of(
+                    "tables-budget-blocks-deletions",
+                    "Beyond its budget, a service cannot remove rows.",
+                    SERVICE.edit("TableStore", "if (finished.growthBytes() > 0) {", "if (true) {")),
+            Mutant.of(
+                    "tables-budget-ignores-the-batch",
+                    "The commands of one batch together exceed the budget.",
+                    SERVICE.edit("TableStore", "growthBytes += finished.growthBytes();", "")),
+            Mutant.of(
+                    "tables-checkpoint-includes-later-rows",
+                    "A checkpoint holds changes from after its index.",
+                    SERVICE.edit("tables/HeapRows", "write(empty, pinnedRows, ", "write(empty, rows, ")),
+            Mutant.of(
+                    "tables-heap-opens-a-foreign-checkpoint",
+                    "A member that returns from RocksDB to the heap starts with empty tables.",
+                    SERVICE.edit("tables/HeapRows", "requireEmpty(directory);", "")),
+            Mutant.of(
+                    "tables-instant-is-handled-early",
+                    "A deadline's handler receives a time before its deadline.",
+                    SERVICE.edit("Handlers", "deadline.plusMillis(1).minusNanos(1)", "deadline")));
+}
