@@ -300,6 +300,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     @Override
+    public boolean awaitsStateMachine() {
+        return (appender.hasAppendsInFlight() || requests.hasQueries()) && !requests.isAdminResponseDue();
+    }
+
+    @Override
     public void onConnected() {
         FailoverConnection.Peer peer = Objects.requireNonNull(connection.peer());
         maxEntryBytes = peer.maxAppendBytes();

@@ -139,6 +139,21 @@ public final class PeerReport {
     /** Since 0.4. The index up to which a witness may delete entries. Absent: {@link #ANY_BASE}. */
     public static final ReportField<Long> MAX_BASE_INDEX = declare(number("health.baseIndex", ANY_BASE));
 
+    // Turns at snapshots that block commands
+
+    /** Since 0.6. The index at which the snapshot that awaits its turn became due, or 0. Absent: it grants no turns. */
+    public static final ReportField<Long> SNAPSHOT_DUE_INDEX = declare(explicitNumber("snapshot.dueIndex"));
+
+    /** Since 0.6. For how long the sender's turn has lasted. Clients read it too. Absent: it is not taking a turn. */
+    public static final ReportField<Long> SNAPSHOT_TURN_MS = declare(explicitNumber("snapshot.turnMs"));
+
+    /** Since 0.6. The one request for a turn that this leader grants. Absent: the members that wait keep waiting. */
+    public static final ReportField<List<SnapshotGrant>> SNAPSHOT_GRANT = declare(list(
+            "snapshot.grant.",
+            1,
+            grant -> Map.entry(grant.member().toString(), grant.dueIndex()),
+            (key, dueIndex) -> new SnapshotGrant(MemberId.parse(key[0]), dueIndex)));
+
     // Initial files
 
     /** The most origins that one report holds. */

@@ -66,6 +66,13 @@ final class PeerReportTest {
             sample(PeerReport.OFFERED_SNAPSHOT, 0L, "health.offeredSnapshot", 0),
             sample(PeerReport.COMPARED_INDEX, 0L, "health.comparedIndex", 0),
             sample(PeerReport.MAX_BASE_INDEX, 0L, "health.baseIndex", 0),
+            sample(PeerReport.SNAPSHOT_DUE_INDEX, 0L, "snapshot.dueIndex", 0),
+            sample(PeerReport.SNAPSHOT_TURN_MS, 0L, "snapshot.turnMs", 0),
+            sample(
+                    PeerReport.SNAPSHOT_GRANT,
+                    List.of(new SnapshotGrant(new MemberId(0, 0xab), 9)),
+                    "snapshot.grant." + MEMBER,
+                    9),
             sample(PeerReport.ORIGINS, Map.of(9, 10L), "health.origin.9", 10),
             sample(PeerReport.ORIGINS_COMPLETE, false, "health.origin.complete", 0),
             sample(PeerReport.REMEDIES, Map.of(11, 2L), "remedy.11", 2),

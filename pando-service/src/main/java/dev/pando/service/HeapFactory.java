@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import dev.pando.internal.service.BlockingSnapshots;
 import dev.pando.internal.service.CommandRewriter;
 import dev.pando.service.keys.KeyBudget;
 import dev.pando.service.keys.KeyLimits;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
  * @param hasDefaultKeyLimits whether the members' declaration of the service leaves the limits as they are
  */
 record HeapFactory<S>(Supplier<HeapMachine<S>> machines, KeyBudget budget, boolean hasDefaultKeyLimits)
-        implements Supplier<HeapMachine<S>>, CommandRewriter {
+        implements Supplier<HeapMachine<S>>, CommandRewriter, BlockingSnapshots {
     @Override
     public HeapMachine<S> get() {
         return machines.get();

@@ -1,10 +1,12 @@
 package dev.pando.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pando.AccessRole;
 import dev.pando.Raft;
+import dev.pando.internal.service.BlockingSnapshots;
 import dev.pando.service.Bank.Deposit;
 import dev.pando.service.Bank.Place;
 import dev.pando.service.Bank.Withdraw;
@@ -69,6 +71,18 @@ final class DeclarationTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> Bank.SERVICE.onHeap(Bank::new).register(Raft.options()))
                 .withMessageContainingAll("command 'deposit'", "query 'cover'");
+    }
+
+    @Test
+    void onlyAServiceOnTheHeapMakesMembersTakeTurnsAtSnapshots() {
+        assertThat(takesTurns(Place.HEAP.handlers())).isTrue();
+        assertThat(takesTurns(Place.ROCKSDB.handlers())).isFalse();
+        assertThat(takesTurns(EMPTY.transactional(Tables.onHeap(Table.of("t", String.class, String.class)))))
+                .isFalse();
+    }
+
+    private static boolean takesTurns(Handlers<?, ?> handlers) {
+        return handlers.register(Raft.options()).machines().get(0).factory() instanceof BlockingSnapshots;
     }
 
     @Test

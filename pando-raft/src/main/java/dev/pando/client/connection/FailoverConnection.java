@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Maintains a client's connection to one member at a time, from its first use until it is closed. It stays connected
  * while idle, so that it learns of every membership change. It fails over to the next address when the connection is
  * lost or rejected, or when {@link MemberMonitor} finds the member unresponsive. It leaves a leaderless member or an
- * unresponsive leader as soon as {@link MemberSearch} finds one that has a leader. Runs on the client's event loop.
+ * unresponsive leader as soon as {@link MemberSearch} finds one that has a leader. It leaves a member that is blocked
+ * by a long snapshot in the same way. Runs on the client's event loop.
  *
  * <p>A group's client asks the hosts where the group is when no member is of use. While idle, it does not retry.
  */
@@ -97,6 +98,11 @@ public final class FailoverConnection {
 
         /** Returns whether the owner only waits for new entries, which a follower receives without forwarding. */
         default boolean isOnlyListening() {
+            return false;
+        }
+
+        /** Returns whether the owner waits for a command or a query, and for nothing that only this member knows. */
+        default boolean awaitsStateMachine() {
             return false;
         }
 
@@ -319,7 +325,7 @@ public final class FailoverConnection {
         return addresses.next(lastTried, peer == null ? null : peer.id(), consecutiveFailures);
     }
 
-    /** Pings the leaderless member once more before leaving it, since an election may just have ended. */
+    /** Pings the member once more before leaving it, since an election or a snapshot may just have ended. */
     private void onAlternativeFound(String address) {
         Attempt attempt = current;
         if (attempt != null && attempt.monitor != null && attempt.alternative == null) {
@@ -386,7 +392,7 @@ public final class FailoverConnection {
         /** Set when the handshake succeeds. */
         private @Nullable MemberMonitor monitor;
 
-        /** The address to move to if the member's next status still shows no leader. */
+        /** The address to move to if the member's next status still shows no leader, or a long snapshot. */
         private @Nullable String alternative;
 
         Attempt(String address) {
@@ -588,6 +594,22 @@ public final class FailoverConnection {
         }
 
         @Override
+        public boolean mayLeaveForSnapshot() {
+            return owner.awaitsStateMachine()
+                    && !shouldStayForQuery()
+                    && !Objects.requireNonNull(monitor).isReceivingResults();
+        }
+
+        @Override
+        public void onBlockedBySnapshot() {
+            if (alternative != null) {
+                moveTo(alternative);
+            } else {
+                probeOthers();
+            }
+        }
+
+        @Override
         public void onLeaderless() {
             if (alternative != null) {
                 prefer(alternative);
@@ -596,10 +618,13 @@ public final class FailoverConnection {
                 if (search.rounds() > 0) {
                     addresses.lookUp(loop, onRelocated); // the member may have missed its removal, or a restore
                 }
-                long timeoutNanos = Objects.requireNonNull(monitor).timeoutNanos();
-                search.probeOthers(
-                        Objects.requireNonNull(peer).id(), connectTimeoutNanos(timeoutNanos, search.rounds()));
+                probeOthers();
             }
+        }
+
+        private void probeOthers() {
+            long timeoutNanos = Objects.requireNonNull(monitor).timeoutNanos();
+            search.probeOthers(Objects.requireNonNull(peer).id(), connectTimeoutNanos(timeoutNanos, search.rounds()));
         }
     }
 }

@@ -41,6 +41,9 @@ final class MemberMonitor {
     /** The state in which a member lists itself while its state machines make no progress. */
     private static final String STUCK = "stuck";
 
+    /** A shorter turn at a snapshot is not worth a move to another member. */
+    private static final long LONG_SNAPSHOT_MS = 250;
+
     /** The longest gap within a transfer of results. */
     private static final long RESULT_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -111,6 +114,12 @@ final class MemberMonitor {
 
         /** Called for each status that shows the member to have a leader. */
         void onHealthy();
+
+        /** Returns whether the client waits for the member's state machines, and could use another member's. */
+        boolean mayLeaveForSnapshot();
+
+        /** Called instead of {@link #onHealthy} if the client may leave, and a long snapshot blocks the member. */
+        void onBlockedBySnapshot();
 
         /** Called for each status that shows the member to have no leader, or to be removed. */
         void onLeaderless();
@@ -251,10 +260,22 @@ final class MemberMonitor {
         // A member that is being removed may still owe the response to that very request.
         boolean isRemoved = listener.isIdle() && !listsItself(status);
         if (status.canCommit() && canForward && !isRemoved) {
-            listener.onHealthy();
+            onStatusWithLeader();
         } else if (ticks >= TICKS_PER_ELECTION_TIMEOUT) { // so that a caller can ask a leaderless member for its status
             listener.onLeaderless();
         }
+    }
+
+    private void onStatusWithLeader() {
+        if (isBlockedBySnapshot(latest) && listener.mayLeaveForSnapshot()) {
+            listener.onBlockedBySnapshot();
+        } else {
+            listener.onHealthy();
+        }
+    }
+
+    static boolean isBlockedBySnapshot(@Nullable PeerReport report) {
+        return PeerReport.valueIn(report, PeerReport.SNAPSHOT_TURN_MS) >= LONG_SNAPSHOT_MS;
     }
 
     static boolean listsItself(Packet.StatusReply status) {

@@ -41,7 +41,7 @@ final class MemberSearch {
     private long lastRoundNanos;
 
     /**
-     * @param onFound receives the address of a member that has a leader
+     * @param onFound receives the address of a member that has a leader, and is not blocked by a snapshot
      * @param onSuccessor receives the address of a member that {@link #awaitSuccessor} found to have a new leader
      */
     MemberSearch(
@@ -167,9 +167,9 @@ final class MemberSearch {
                     || status.self().equals(current)) {
                 return;
             }
-            if (!awaitsSuccessor) {
+            if (!awaitsSuccessor && !MemberMonitor.isBlockedBySnapshot(PeerReport.of(status))) {
                 onFound.accept(address);
-            } else if (!current.equals(status.leader())) {
+            } else if (awaitsSuccessor && !current.equals(status.leader())) {
                 onSuccessor.accept(address);
             }
         }

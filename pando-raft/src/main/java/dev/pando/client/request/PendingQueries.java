@@ -104,6 +104,11 @@ final class PendingQueries {
         request.prepareForShortTimeout();
     }
 
+    /** A query is queued only while others are in flight. */
+    boolean isEmpty() {
+        return reads.inFlight == 0 && waits.inFlight == 0;
+    }
+
     void onConnected() {
         connectionCount++;
         watchdog.onConnected();

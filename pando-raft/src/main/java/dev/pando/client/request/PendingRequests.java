@@ -51,6 +51,10 @@ public final class PendingRequests {
         return pending.isEmpty();
     }
 
+    public boolean hasQueries() {
+        return !queries.isEmpty();
+    }
+
     public void status(long timeoutNanos, Consumer<Packet.StatusReply> onStatus, Consumer<RaftException> onError) {
         new StatusRequest<>(
                         id -> new Packet.Status(id, false),

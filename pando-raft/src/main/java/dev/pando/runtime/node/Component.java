@@ -215,6 +215,19 @@ enum Component {
         }
     },
 
+    SNAPSHOT_TURNS {
+        @Override
+        void tick(RaftNode node, NodeComponents components) {
+            if (components.snapshotTurns != null) {
+                components.snapshotTurns.update();
+            }
+        }
+
+        @Override
+        boolean isIdle(RaftNode node, NodeComponents components) {
+            return components.snapshotTurns == null || components.snapshotTurns.isIdle();
+        }
+    },
     CATCH_UPS {
         @Override
         void stop(RaftNode node, NodeComponents components, RaftException reason) {

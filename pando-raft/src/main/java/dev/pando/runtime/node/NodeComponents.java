@@ -63,6 +63,7 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.TimerScheduler;
 import dev.pando.runtime.statemachine.cleanup.RestartCleanup;
 import dev.pando.runtime.statemachine.cleanup.SessionCleanup;
+import dev.pando.runtime.statemachine.snapshot.SnapshotTurns;
 import dev.pando.status.PeerReport;
 import dev.pando.storage.LogStore;
 import dev.pando.transport.Packet;
@@ -138,6 +139,7 @@ public final class NodeComponents {
     final AppendRouter appends;
     final SnapshotRouter snapshots;
     final SnapshotInstaller installer;
+    final @Nullable SnapshotTurns snapshotTurns;
     final ExportServer exports;
     final LogRetention retention;
     final @Nullable PressureCompaction pressure;
@@ -222,6 +224,9 @@ public final class NodeComponents {
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
         compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline, peers, alarm::isDisputed);
         haltedCompaction = new HaltedCompaction(node, resources, dialer, health, compactor);
+        snapshotTurns = SnapshotTurns.areNeeded(config.options())
+                ? new SnapshotTurns(node, poller, health, this::pushReportTo)
+                : null;
         machines = config.options().machines().isEmpty()
                 ? null
                 : new StateMachineRunner(
@@ -232,6 +237,7 @@ public final class NodeComponents {
                         compactor,
                         requests,
                         this::copySnapshot,
+                        snapshotTurns,
                         sessionWiring);
         if (machines != null) {
             incarnations.onConnected(machines.halts().runObserver(loops.machines));
@@ -294,6 +300,10 @@ public final class NodeComponents {
     private void pushReport(NodeContext node) {
         Packet status = statusPublisher.statusReply(StatusPoller.PING_ID);
         node.configuration().servers().forEach(server -> peers.sendInbound(server.id(), status));
+    }
+
+    private void pushReportTo(MemberId member) {
+        peers.sendInbound(member, statusPublisher.statusReply(StatusPoller.PING_ID));
     }
 
     private void copySnapshot(long minIndex) {

@@ -98,6 +98,9 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         components.alarm.onStatusOf(member);
         components.conflictAlarm.onReport(Objects.requireNonNull(components.poller.of(member)));
         components.voterChecks.update();
+        if (components.snapshotTurns != null) {
+            components.snapshotTurns.update();
+        }
         components.configChanges.retry();
         if (components.stateRepair != null) {
             components.stateRepair.onStatusOf(member);

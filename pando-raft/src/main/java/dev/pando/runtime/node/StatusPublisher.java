@@ -383,6 +383,9 @@ public final class StatusPublisher {
         if (components.machines != null) {
             components.machines.initialFiles().addTo(report);
         }
+        if (components.snapshotTurns != null) {
+            components.snapshotTurns.addTo(report);
+        }
         return report;
     }
 

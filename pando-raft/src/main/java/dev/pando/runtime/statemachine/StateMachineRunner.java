@@ -47,6 +47,7 @@ import dev.pando.runtime.statemachine.result.RestartBarrier;
 import dev.pando.runtime.statemachine.result.ResultWaiters;
 import dev.pando.runtime.statemachine.snapshot.SnapshotCopier;
 import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
+import dev.pando.runtime.statemachine.snapshot.SnapshotTurns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,6 +116,7 @@ public final class StateMachineRunner
             LogCompactor compactor,
             LeaderRequests leader,
             SnapshotCopier snapshotCopier,
+            @Nullable SnapshotTurns snapshotTurns,
             ClientResultRoute resultRoute) {
         this.replayIndex = resources.store().lastIndex();
         this.node = node;
@@ -141,6 +143,7 @@ public final class StateMachineRunner
                 halts,
                 indexWaiters,
                 snapshotCopier,
+                snapshotTurns,
                 monitor.failures(),
                 this::isReplaying);
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);

@@ -15,6 +15,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.core.RaftCore;
+import dev.pando.internal.service.BlockingSnapshots;
 import dev.pando.runtime.env.LoopKind;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -283,6 +285,28 @@ final class QuiescentWorkTest {
                     .filteredOn(event -> event.kind() == MemberEvent.Kind.SNAPSHOT_TAKEN)
                     .hasSize(snapshots);
         }
+    }
+
+    private static final class BlockingAlarms implements Supplier<Alarm>, BlockingSnapshots {
+        @Override
+        public Alarm get() {
+            return new Alarm();
+        }
+    }
+
+    @Test
+    void idleGroupTakesTurnsAtASnapshotAndQuiescesAgain() {
+        RaftOptions options = Raft.options()
+                .machine(ALARM, new BlockingAlarms())
+                .compaction(CompactionPolicy.never().orAfter(Duration.ofSeconds(40)));
+        QuiescentGroup group = new QuiescentGroup(3, 1, options);
+        setAlarm(group, 0);
+
+        group.scenario.runFor(55_000);
+
+        assertThat(group.scenario.hosts())
+                .allMatch(host -> replica(host).status().vitals().storage().snapshotsTaken() == 1);
+        assertThat(group.stepsDuring(10_000)).isZero();
     }
 
     @Test

@@ -415,6 +415,20 @@ final class SimulatedCluster implements SimulatedMachine.Owner {
         world.time().runFor(millis * 1_000_000);
     }
 
+    /** Makes a call from a member take virtual time. See {@link World#block}. */
+    void block(long millis) {
+        world.block(millis * 1_000_000, () -> false);
+    }
+
+    /** Runs a task after a delay, even while a call {@linkplain #block blocks}. */
+    void schedule(long delayMillis, Runnable task) {
+        world.time().schedule(delayMillis * 1_000_000, task);
+    }
+
+    long nowMillis() {
+        return world.nowNanos() / 1_000_000;
+    }
+
     /** Lets time pass until the future is done. */
     <T> T await(CompletableFuture<T> future) {
         runUntil(future::isDone, 120_000, "a future");

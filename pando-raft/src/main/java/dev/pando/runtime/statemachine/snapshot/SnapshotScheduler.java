@@ -76,6 +76,15 @@ public final class SnapshotScheduler {
     private final SnapshotCopier copier;
     private final OngoingFailures failures;
 
+    /** Null if this member takes its automatic snapshots without regard to the other members. */
+    private final @Nullable SnapshotTurns turns;
+
+    /** The index at which a snapshot became due, from the request of its turn until the state is written; else 0. */
+    private long turnIndex;
+
+    /** Whether that turn has started. */
+    private boolean hasTurn;
+
     /** Whether the state machines are replaying stored entries, which a later one may skip. */
     private final BooleanSupplier isReplaying;
 
@@ -135,9 +144,11 @@ public final class SnapshotScheduler {
             HaltController halts,
             AppliedIndexWaiters applied,
             SnapshotCopier copier,
+            @Nullable SnapshotTurns turns,
             OngoingFailures failures,
             BooleanSupplier isReplaying) {
         this.copier = copier;
+        this.turns = turns;
         this.failures = failures;
         this.isReplaying = isReplaying;
         this.node = node;
@@ -389,11 +400,21 @@ public final class SnapshotScheduler {
         if (!isRequested && (entries == 0 || machines.used().isEmpty() || isBackingOff())) {
             return;
         }
+        boolean isAwaitingTurn = turnIndex != 0 && !hasTurn;
+        if (!isRequested && isAwaitingTurn) {
+            return;
+        }
         inProgress = true;
         try {
-            boolean isDue = isRequested || askPolicy();
+            boolean isDue = isRequested || hasTurn || askPolicy();
             if (!isDue) {
                 inProgress = false;
+                return;
+            }
+            if (turns != null && !isRequested && !hasTurn) {
+                inProgress = false;
+                turnIndex = state.index();
+                turns.request(turnIndex, () -> loop.execute(this::onTurn));
                 return;
             }
             HostBudgets host = node.budgets().host();
@@ -405,6 +426,25 @@ public final class SnapshotScheduler {
             }
         } catch (Exception | Error e) { // taking a snapshot changes no state, so even an Error is only a failed attempt
             finished(e);
+        }
+    }
+
+    private void onTurn() {
+        hasTurn = true;
+        boolean isStillDue = coveredIndex() < turnIndex; // a snapshot may have been requested or installed meanwhile
+        if (isStillDue && !machines.isStopped()) {
+            takeIfDue();
+        }
+        if (!inProgress) {
+            finishTurn();
+        }
+    }
+
+    private void finishTurn() {
+        if (turns != null && hasTurn) {
+            turns.finish(turnIndex);
+            turnIndex = 0;
+            hasTurn = false;
         }
     }
 
@@ -444,7 +484,9 @@ public final class SnapshotScheduler {
             }
             finished(failure);
         }));
-        if (started.begin()) {
+        boolean needsSnapshotLoop = started.begin();
+        finishTurn(); // views and checkpoints are written while commands continue
+        if (needsSnapshotLoop) {
             loops.snapshots.execute(() -> {
                 started.write();
                 loop.execute(() -> written(started, done));
@@ -499,6 +541,7 @@ public final class SnapshotScheduler {
             failures.reportSnapshot(failure);
         }
         releasePermit();
+        finishTurn();
         job = null;
         inProgress = false;
         report(failure);
