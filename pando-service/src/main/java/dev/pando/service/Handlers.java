@@ -166,8 +166,9 @@ public final class Handlers<W, V> {
         Objects.requireNonNull(next, "next");
         Objects.requireNonNull(handler, "handler");
         if (!(placement instanceof TransactionalPlacement)) {
-            throw new IllegalStateException("Every member runs the handlers of " + service + ", so they cannot depend on"
-                    + " a clock. Use onDeadline(), or implement it with Service.transactional().");
+            throw new IllegalStateException(
+                    "Every member runs the handlers of " + service + ", so they cannot depend on"
+                            + " a clock. Use onDeadline(), or implement it with Service.transactional().");
         }
         return withDeadlines(new Deadlines<>(
                 state -> next.run(state).map(Handlers::epochMsOf).orElse(StateMachine.NO_DEADLINE),
@@ -198,8 +199,8 @@ public final class Handlers<W, V> {
     public Handlers<W, V> onDeadline(Store.Work<V, Long> nextMs, VoidHandler<W, CommandContext> handler) {
         Objects.requireNonNull(nextMs, "nextMs");
         Objects.requireNonNull(handler, "handler");
-        return withDeadlines(
-                new Deadlines<>(nextMs, (state, nowMs, context) -> handler.handle(state, context), /* areDates= */ false));
+        return withDeadlines(new Deadlines<>(
+                nextMs, (state, nowMs, context) -> handler.handle(state, context), /* areDates= */ false));
     }
 
     private Handlers<W, V> withDeadlines(Deadlines<W, V> added) {

@@ -79,7 +79,8 @@ final class RocksRows implements RowStore {
         public Iterator<Row> scan(byte[] from, byte[] to, boolean isDescending) {
             Stream<Map.Entry<byte[], byte[]>> entries =
                     isDescending ? reader.scanDescending(from, to) : reader.scan(from, to);
-            return entries.map(entry -> new Row(entry.getKey(), entry.getValue())).iterator();
+            return entries.map(entry -> new Row(entry.getKey(), entry.getValue()))
+                    .iterator();
         }
     }
 

@@ -175,7 +175,8 @@ public final class Service {
      * @since 0.6
      */
     public <W, V> Handlers<W, V> transactional(TransactionalStore<W, V> store) {
-        return new Handlers<>(this, TransactionalPlacement.of(Objects.requireNonNull(store, "store"), declarations.mapper()));
+        return new Handlers<>(
+                this, TransactionalPlacement.of(Objects.requireNonNull(store, "store"), declarations.mapper()));
     }
 
     /**

@@ -43,8 +43,9 @@ class TableReader implements ReadTransaction {
 
     final void requireUsable() {
         if (!thread.equals(Thread.currentThread()) || isEnded) {
-            throw new IllegalStateException("A transaction and its scans work only on the handler's thread, and until the"
-                    + " handler returns. Copy what you need before that, for example with values().");
+            throw new IllegalStateException(
+                    "A transaction and its scans work only on the handler's thread, and until the"
+                            + " handler returns. Copy what you need before that, for example with values().");
         }
         limits.run();
     }

@@ -82,7 +82,8 @@ final class TableWriter extends TableReader implements Transaction {
 
     @Override
     public <K, V> V update(Table<K, V> table, K key, UnaryOperator<V> change) {
-        V current = get(table, key).orElseThrow(() -> new NoSuchElementException("The " + table + " has no row " + key + "."));
+        V current = get(table, key)
+                .orElseThrow(() -> new NoSuchElementException("The " + table + " has no row " + key + "."));
         return replace(table, key, change.apply(current));
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 
 /** The store of one member's tables, without the member. */
@@ -26,7 +27,7 @@ final class OpenTables implements AutoCloseable, Attempt {
     private final List<byte[]> batch = new ArrayList<>();
 
     /** @param isRestored whether the directory holds a checkpoint, which RocksDB then guards against changes */
-    private record Context(Path directory, boolean[] isRestored) implements MachineContext {
+    private record Context(Path directory, AtomicBoolean isRestored) implements MachineContext {
         @Override
         public Optional<String> group() {
             return Optional.empty();
@@ -34,7 +35,7 @@ final class OpenTables implements AutoCloseable, Attempt {
 
         @Override
         public Optional<Set<Path>> changesToCheckpoint() {
-            return isRestored[0] ? Optional.of(Set.of()) : Optional.empty();
+            return isRestored.get() ? Optional.of(Set.of()) : Optional.empty();
         }
     }
 
@@ -46,9 +47,9 @@ final class OpenTables implements AutoCloseable, Attempt {
     @SuppressWarnings("unchecked")
     private void open(Tables tables, Path directory, boolean isRestored) {
         var provider = (StoreProvider<Transaction, ReadTransaction>) tables.provider();
-        Context context = new Context(directory, new boolean[] {isRestored});
+        Context context = new Context(directory, new AtomicBoolean(isRestored));
         store = provider.withMapper(JsonType.newMapper()).open(context);
-        context.isRestored[0] = false;
+        context.isRestored.set(false);
     }
 
     void evaluate(EffectStore.Update<Transaction> handler) throws Exception {

@@ -34,7 +34,9 @@ final class RandomTablesTest {
     record Key(String customer, int number) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
-            return Comparator.comparing(Key::customer).thenComparing(Key::number).compare(this, other);
+            return Comparator.comparing(Key::customer)
+                    .thenComparing(Key::number)
+                    .compare(this, other);
         }
     }
 
@@ -65,9 +67,8 @@ final class RandomTablesTest {
     private NavigableMap<Key, Value> model = new TreeMap<>();
 
     static Stream<Arguments> cases() {
-        return Arrays.stream(Sweep.seeds(40, 2))
-                .boxed()
-                .flatMap(seed -> Stream.of(Place.values()).map(place -> Arguments.of(place, seed)));
+        return Arrays.stream(Sweep.seeds(40, 2)).boxed().flatMap(seed -> Stream.of(Place.values())
+                .map(place -> Arguments.of(place, seed)));
     }
 
     private static Tables declared(Place place, int batch) {
@@ -81,7 +82,8 @@ final class RandomTablesTest {
         random = new Random(seed);
         try (OpenTables opened = new OpenTables(dir, declared(place, 0))) {
             tables = opened;
-            tables.run(tx -> List.of(BELOW, ABOVE).forEach(table -> tx.put(table, new Key("ann", 0), new Value(0, ""))));
+            tables.run(
+                    tx -> List.of(BELOW, ABOVE).forEach(table -> tx.put(table, new Key("ann", 0), new Value(0, ""))));
             for (int batch = 0; batch < BATCHES; batch++) {
                 if (batch % 20 == 0) {
                     restartFromEarlierCheckpoint(declared(place, batch));
@@ -89,7 +91,8 @@ final class RandomTablesTest {
                     queryBesideBatch();
                 }
             }
-            assertThat(tables.<Map<Key, Value>>read(tx -> tx.scan(ROWS).toMap())).containsExactlyEntriesOf(model);
+            assertThat(tables.<Map<Key, Value>>read(tx -> tx.scan(ROWS).toMap()))
+                    .containsExactlyEntriesOf(model);
         }
     }
 

@@ -58,14 +58,16 @@ final class TablesClusterTest {
 
     @Test
     void bugAndFullBudgetFailOnlyTheirCalls() {
-        try (TestCluster cluster = TestCluster.start(2, options(handlers(Tables.onHeap(JOBS).maxBytes(150))))) {
+        try (TestCluster cluster =
+                TestCluster.start(2, options(handlers(Tables.onHeap(JOBS).maxBytes(150))))) {
             ServiceClient jobs = SERVICE.of(cluster.member(1));
             jobs.submit(add("first"));
 
             assertThatThrownBy(() -> jobs.submit(add("")))
                     .isExactlyInstanceOf(CommandRejectedException.class)
                     .hasMessageContaining("a bug");
-            assertThatThrownBy(() -> jobs.withKey("k").submit(add("second"))).isInstanceOf(QuotaExceededException.class);
+            assertThatThrownBy(() -> jobs.withKey("k").submit(add("second")))
+                    .isInstanceOf(QuotaExceededException.class);
             jobs.submit(new Remove("first"));
             UUID id = jobs.withKey("k").submit(add("second"));
 
@@ -140,7 +142,9 @@ final class TablesClusterTest {
                         .forEach(row -> tx.remove(JOBS, row.getKey())));
 
         try (Member member = options(timed).dataDir(dir).start("127.0.0.1:0")) {
-            Map<String, Job> left = SERVICE.of(member).await(new All(), all -> all.size() < 2, RealClock.TIMEOUT).orElseThrow();
+            Map<String, Job> left = SERVICE.of(member)
+                    .await(new All(), all -> all.size() < 2, RealClock.TIMEOUT)
+                    .orElseThrow();
             assertThat(List.copyOf(left.keySet())).containsExactly("never");
         }
     }

@@ -75,8 +75,10 @@ final class TablesTest {
 
         assertThat(tables.<List<String>>read(tx -> tx.scan(NOTES).prefix("an").keys()))
                 .containsExactly("an", "ann", "anna");
-        assertThat(tables.<List<String>>read(tx -> tx.scan(NOTES).prefix().keys())).hasSize(5);
-        assertThat(tables.<List<String>>read(tx -> tx.scan(NOTES).prefix("").keys())).hasSize(5);
+        assertThat(tables.<List<String>>read(tx -> tx.scan(NOTES).prefix().keys()))
+                .hasSize(5);
+        assertThat(tables.<List<String>>read(tx -> tx.scan(NOTES).prefix("").keys()))
+                .hasSize(5);
     }
 
     @Test
@@ -140,7 +142,8 @@ final class TablesTest {
                 .isThrownBy(() ->
                         Service.named("s").transactional(Tables.onHeap(Table.of("t", String.class, Runnable.class))))
                 .withMessageContaining("values of table 't'");
-        assertThatIllegalStateException().isThrownBy(() -> Tables.inRocksDb(JOBS).maxBytes(1));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Tables.inRocksDb(JOBS).maxBytes(1));
     }
 
     @Test
@@ -156,7 +159,7 @@ final class TablesTest {
         tables.run(tx -> {
             lateUses.add(() -> tx.put(NOTES, "late", ""));
             lateUses.add(tx.scan(NOTES)::values);
-            lateUses.add(tx.scan(NOTES).iterator()::hasNext);
+            lateUses.add(tx.scan(NOTES).iterator()::next);
             assertThatThrownBy(CompletableFuture.runAsync(lateUses.get(0))::join)
                     .hasMessageContaining("only on the handler's thread");
         });

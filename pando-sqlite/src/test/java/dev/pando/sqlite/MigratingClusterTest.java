@@ -116,7 +116,8 @@ final class MigratingClusterTest {
                 .migration(2, "ALTER TABLE t ADD second; CREATE UNIQUE INDEX i ON t (n)");
         try (TestCluster cluster = TestCluster.start(1, release(FIRST))) {
             SERVICE.of(cluster.member(0)).submit(new Run("INSERT INTO t VALUES (1), (1)"));
-            ServiceClient upgraded = gated.of(cluster.restart(cluster.member(0), release(gated.transactional(failing))));
+            ServiceClient upgraded =
+                    gated.of(cluster.restart(cluster.member(0), release(gated.transactional(failing))));
             assertThat(upgraded.awaitAsync(ALL, "1|7 1|7"::equals)).succeedsWithin(RealClock.TIMEOUT);
 
             assertThatThrownBy(() -> upgraded.submit(new Run("SELECT first FROM t")))

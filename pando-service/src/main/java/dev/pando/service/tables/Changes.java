@@ -26,8 +26,9 @@ public final class Changes {
 
     public static List<Row> decode(byte[] encoded) {
         if (encoded[0] != FORMAT) {
-            throw new IllegalStateException("The changes have format " + encoded[0] + ", but those of tables have format "
-                    + FORMAT + ". Run the service with the kind of store that it was created with.");
+            throw new IllegalStateException(
+                    "The changes have format " + encoded[0] + ", but those of tables have format " + FORMAT
+                            + ". Run the service with the kind of store that it was created with.");
         }
         return Leaf.unpack(encoded, 1, 0);
     }

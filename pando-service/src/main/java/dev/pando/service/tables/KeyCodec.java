@@ -65,7 +65,8 @@ public final class KeyCodec<K> {
         try {
             component.write(value, out);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("The " + what + " does not fit table '" + table + "'. " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "The " + what + " does not fit table '" + table + "'. " + e.getMessage(), e);
         }
     }
 
@@ -84,8 +85,9 @@ public final class KeyCodec<K> {
     }
 
     private IllegalStateException otherType() {
-        return new IllegalStateException("Table '" + table + "' has keys of another type than " + declared.getSimpleName()
-                + ". The type of a key cannot change. Declare a table with a new name, and copy the rows to it.");
+        return new IllegalStateException(
+                "Table '" + table + "' has keys of another type than " + declared.getSimpleName()
+                        + ". The type of a key cannot change. Declare a table with a new name, and copy the rows to it.");
     }
 
     /** @throws IllegalStateException if the declared class cannot hold the key */

@@ -151,7 +151,8 @@ sealed interface KeyType {
                 return constructor;
             } catch (NoSuchMethodException e) {
                 throw new IllegalArgumentException(
-                        type.getName() + " has no constructor for its components. A key cannot hold a Kotlin value class.",
+                        type.getName()
+                                + " has no constructor for its components. A key cannot hold a Kotlin value class.",
                         e);
             }
         }

@@ -208,7 +208,8 @@ final class Leaf implements Node {
             middle++;
         }
         byte[] firstRight = rows.get(middle).key();
-        byte[] separator = Arrays.copyOf(firstRight, sharedBytes(rows.get(middle - 1).key(), firstRight) + 1);
+        byte[] separator =
+                Arrays.copyOf(firstRight, sharedBytes(rows.get(middle - 1).key(), firstRight) + 1);
         return new Halves(of(rows.subList(0, middle)), separator, of(rows.subList(middle, rowCount)));
     }
 

@@ -84,7 +84,8 @@ public final class TablesFile {
     }
 
     private static void read(Path file, RowStore store) throws IOException {
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES))) {
+        try (DataInputStream in =
+                new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES))) {
             int format = in.readByte();
             if (format != FORMAT) {
                 throw new IOException("It has format " + format + ". Run the release that wrote it.");

@@ -43,7 +43,9 @@ public final class RowJson<V> {
         ObjectMapper exact = JsonType.exact(declared, own);
         this.type = type;
         this.json = JsonType.ofRequest(declared, exact);
-        this.reader = exact.readerFor(type).withHandler(new UnknownFieldHandler()).without(DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES);
+        this.reader = exact.readerFor(type)
+                .withHandler(new UnknownFieldHandler())
+                .without(DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES);
         this.isPlainData = Types.isPlainData(declared);
     }
 

@@ -120,7 +120,8 @@ final class UnknownFields {
 
     private IllegalArgumentException cannotKeep(String reason) {
         return new IllegalArgumentException("The row has fields that this release does not know, " + names + ", and "
-                + reason + ". Retry once all members have the release that wrote them. If you have removed such a field,"
+                + reason
+                + ". Retry once all members have the release that wrote them. If you have removed such a field,"
                 + " name it in @JsonIgnoreProperties.");
     }
 

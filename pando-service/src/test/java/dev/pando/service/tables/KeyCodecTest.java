@@ -27,7 +27,14 @@ final class KeyCodecTest {
     record Nested(Line line, boolean isPaid) {}
 
     record Everything(
-            String text, int number, double real, BigDecimal decimal, boolean flag, UUID id, Instant at, LocalDate day) {}
+            String text,
+            int number,
+            double real,
+            BigDecimal decimal,
+            boolean flag,
+            UUID id,
+            Instant at,
+            LocalDate day) {}
 
     record Endless(String name, Endless parent) {}
 
@@ -45,7 +52,9 @@ final class KeyCodecTest {
             assertThat(Integer.signum(byteOrder))
                     .as("%s and %s", lower, key)
                     .isEqualTo(Integer.signum(order.compare(lower, key)));
-            assertThat(order.compare(codec.decode(codec.encode(key)), key)).as("%s", key).isZero();
+            assertThat(order.compare(codec.decode(codec.encode(key)), key))
+                    .as("%s", key)
+                    .isZero();
         }
     }
 
@@ -91,7 +100,8 @@ final class KeyCodecTest {
                 Instant.class,
                 () -> Instant.ofEpochSecond(random.nextInt(-3, 3), random.nextInt(1_000_000_000)),
                 List.of(Instant.MIN, Instant.MAX));
-        checkOrder(LocalDate.class, () -> LocalDate.ofEpochDay(random.nextInt()), List.of(LocalDate.MIN, LocalDate.MAX));
+        checkOrder(
+                LocalDate.class, () -> LocalDate.ofEpochDay(random.nextInt()), List.of(LocalDate.MIN, LocalDate.MAX));
     }
 
     @Test

@@ -23,7 +23,8 @@ final class RowJsonTest {
 
     record Order(int total, Optional<Item> gift, List<Item> items, Map<String, Item> byName) {
         static Order of(String... names) {
-            return new Order(1, Optional.empty(), List.of(names).stream().map(Item::new).toList(), Map.of());
+            return new Order(
+                    1, Optional.empty(), List.of(names).stream().map(Item::new).toList(), Map.of());
         }
     }
 
@@ -75,7 +76,8 @@ final class RowJsonTest {
         Order changed = new Order(2, Optional.of(new Item("c")), null, Map.of("new", new Item("d")));
 
         assertThat(overwrite(stored, changed))
-                .isEqualTo("{'total':2,'gift':{'name':'c','new':2},'byName':{'new':{'name':'d','new':null}},'new':[1]}");
+                .isEqualTo(
+                        "{'total':2,'gift':{'name':'c','new':2},'byName':{'new':{'name':'d','new':null}},'new':[1]}");
     }
 
     @Test

@@ -3,7 +3,9 @@ package dev.pando.sqlite.simulation;
 import dev.pando.CommandContext;
 import dev.pando.StateMachine;
 import dev.pando.service.Handlers;
+import dev.pando.service.ReadTransaction;
 import dev.pando.service.TransactionalStore;
+import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.StoreProvider;
 import dev.pando.sqlite.simulation.Evidence.Goal;
 import dev.pando.sqlite.simulation.Ledger.Added;
@@ -12,6 +14,7 @@ import dev.pando.sqlite.simulation.Ledger.Behaviour;
 import dev.pando.sqlite.simulation.Ledger.Declined;
 import dev.pando.sqlite.simulation.Ledger.Gated;
 import dev.pando.sqlite.simulation.Ledger.Last;
+import dev.pando.sqlite.simulation.Ledger.Place;
 import dev.pando.sqlite.simulation.Ledger.Post;
 import dev.pando.sqlite.simulation.Ledger.Release;
 import dev.pando.testkit.Violation;
@@ -20,15 +23,12 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.io.IOException;
 import java.time.Duration;
-import dev.pando.service.ReadTransaction;
-import dev.pando.service.store.EffectStore;
-import dev.pando.sqlite.simulation.Ledger.Place;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** The handlers of one process. Their results, durations and failures differ from run to run. */
 final class LedgerHandlers {
@@ -82,7 +82,8 @@ final class LedgerHandlers {
     private Handlers<?, ?> onTables() {
         boolean isFirst = release == Release.FIRST;
         Function<ReadTransaction, Lines> lines = tx -> new TableLines(tx, isFirst, problem -> check(false, problem));
-        return withoutDeadlines(TableLines.declared(isFirst), lines, context -> machine.date().toEpochMilli())
+        return withoutDeadlines(TableLines.declared(isFirst), lines, context -> machine.date()
+                        .toEpochMilli())
                 .onDue(
                         tx -> dueMs(lines.apply(tx)).map(Instant::ofEpochMilli),
                         (tx, now) -> expire(lines.apply(tx), now.toEpochMilli()));
@@ -94,7 +95,9 @@ final class LedgerHandlers {
         Handlers<W, V> handlers = release.service
                 .transactional(store)
                 .handlerTimeout(Duration.ofNanos(TIMEOUT_NANOS))
-                .onCommand(Post.class, (state, post, context) -> post(lines.apply(state), post, clock.applyAsLong(context)))
+                .onCommand(
+                        Post.class,
+                        (state, post, context) -> post(lines.apply(state), post, clock.applyAsLong(context)))
                 .onQuery(Last.class, (state, query) -> lines.apply(state).last())
                 .onQuery(All.class, (state, query) -> lines.apply(state).all());
         if (release != Release.FIRST) {
@@ -169,9 +172,7 @@ final class LedgerHandlers {
 
     private void expire(Lines lines, long nowMs) throws Exception {
         Line last = lines.last();
-        check(
-                last.dueMs() != 0 && last.dueMs() <= nowMs,
-                "the handler of deadlines ran early after " + last);
+        check(last.dueMs() != 0 && last.dueMs() <= nowMs, "the handler of deadlines ran early after " + last);
         Line line = last.next(Line.DEADLINE, nonce(), 0);
         lines.add(line, 0);
         if (random.happens(100)) {

@@ -40,7 +40,8 @@ public final class TableBenchmark {
     record Add(int first, int count) implements Command<Void> {
         void addTo(BiConsumer<Long, Job> jobs) {
             for (int i = first; i < first + count; i++) {
-                jobs.accept(i * SCATTER, new Job("customer-" + i, Instant.ofEpochSecond(1_800_000_000L + i), count % 3));
+                jobs.accept(
+                        i * SCATTER, new Job("customer-" + i, Instant.ofEpochSecond(1_800_000_000L + i), count % 3));
             }
         }
     }
@@ -57,16 +58,23 @@ public final class TableBenchmark {
         }
         System.out.printf(Locale.ROOT, "%nOne member with %,d rows.%n", ROWS);
         System.out.println("state   live heap, MB  encoded, MB  snapshot, s  slowest command, ms");
-        measure("tables", scratch, SERVICE.transactional(Tables.onHeap(JOBS))
-                .onVoidCommand(Add.class, (tx, add) -> add.addTo((id, job) -> tx.put(JOBS, id, job))));
-        measure("onHeap", scratch, SERVICE.onHeap(() -> new Jobs(new TreeMap<>()))
-                .onVoidCommand(Add.class, (jobs, add) -> add.addTo(jobs.byId()::put)));
+        measure(
+                "tables",
+                scratch,
+                SERVICE.transactional(Tables.onHeap(JOBS))
+                        .onVoidCommand(Add.class, (tx, add) -> add.addTo((id, job) -> tx.put(JOBS, id, job))));
+        measure(
+                "onHeap",
+                scratch,
+                SERVICE.onHeap(() -> new Jobs(new TreeMap<>()))
+                        .onVoidCommand(Add.class, (jobs, add) -> add.addTo(jobs.byId()::put)));
     }
 
     private static void measure(String name, Path scratch, Handlers<?, ?> handlers) throws IOException {
         Path directory = Files.createTempDirectory(scratch, name);
         long emptyBytes = liveHeapBytes();
-        try (Member member = handlers.register(Raft.options()).dataDir(directory).start("127.0.0.1:0")) {
+        try (Member member =
+                handlers.register(Raft.options()).dataDir(directory).start("127.0.0.1:0")) {
             ServiceClient jobs = SERVICE.of(member);
             for (int first = 0; first < ROWS; first += ROWS_PER_COMMAND) {
                 jobs.submit(new Add(first, ROWS_PER_COMMAND));
