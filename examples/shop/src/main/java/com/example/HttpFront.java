@@ -20,7 +20,6 @@ import dev.pando.Member;
 import dev.pando.QuotaExceededException;
 import dev.pando.RaftException;
 import dev.pando.service.Command;
-import dev.pando.service.Service;
 import dev.pando.service.ServiceClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,9 +45,9 @@ public final class HttpFront implements AutoCloseable {
     private record Shortage(String error, long available) {}
 
     /** Starts to serve on a loopback port. A request blocks while it waits, so the executor must not queue others. */
-    public HttpFront(Member member, Service service, int port, Executor executor) throws IOException {
+    public HttpFront(Member member, int port, Executor executor) throws IOException {
         this.member = member;
-        this.shop = service.of(member);
+        this.shop = Shop.SERVICE.of(member);
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         member.setAttribute("url", url());
         server.createContext("/", this::handle);
@@ -104,9 +103,9 @@ public final class HttpFront implements AutoCloseable {
             return new Response(409, new Shortage(e.getMessage(), e.available));
         } catch (NoSuchOrder e) {
             return error(404, e.getMessage());
-        } catch (QuotaExceededException e) { // too many keys
+        } catch (QuotaExceededException e) { // too many keys, or the tables are full
             return error(429, e.getMessage());
-        } catch (CommandRejectedException e) { // the key belongs to another command
+        } catch (CommandRejectedException e) { // the key belongs to another command, or a handler has failed
             return error(422, e.getMessage());
         } catch (RaftException e) { // the caller can safely repeat a request that has a key
             return error(503, e.getMessage());

@@ -15,7 +15,7 @@ public final class Main {
     private static final List<String> INSTANCES = List.of("1", "2", "3");
     private static final List<String> PEERS = List.of("127.0.0.1:10241", "127.0.0.1:10242", "127.0.0.1:10243");
     private static final boolean USES_SQLITE = Boolean.getBoolean("sqlite");
-    private static final Handlers<?, ?> HANDLERS = USES_SQLITE ? SqlShop.HANDLERS : HeapShop.HANDLERS;
+    private static final Handlers<?, ?> HANDLERS = USES_SQLITE ? SqlShop.HANDLERS : TableShop.HANDLERS;
 
     private Main() {}
 
@@ -43,8 +43,8 @@ public final class Main {
         RaftOptions options =
                 Raft.options().peers(PEERS).dataDir(Path.of("data", (USES_SQLITE ? "sqlite-" : "shop-") + instance));
         try (Member member = HANDLERS.register(options).run(PEERS.get(instance - 1));
-                HttpFront front = new HttpFront(member, Shop.SERVICE, 8080 + instance, executor)) {
-            Outbox.deliver(member, Shop.SERVICE, email -> System.out.println(name + " sends " + email));
+                HttpFront front = new HttpFront(member, 8080 + instance, executor)) {
+            Outbox.deliver(member, email -> System.out.println(name + " sends " + email));
             System.out.println(name + " serves " + front.url());
             member.closed().join();
         } catch (IOException | RuntimeException e) {

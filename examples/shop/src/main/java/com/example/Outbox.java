@@ -4,7 +4,6 @@ import com.example.Shop.Email;
 import com.example.Shop.Sent;
 import com.example.Shop.Unsent;
 import dev.pando.Member;
-import dev.pando.service.Service;
 import dev.pando.service.ServiceClient;
 import java.util.function.Consumer;
 
@@ -13,8 +12,8 @@ public final class Outbox {
     private Outbox() {}
 
     /** Sends emails whenever this member leads. If the mailer throws, Pando restarts the task after a back-off. */
-    public static void deliver(Member member, Service service, Consumer<Email> mailer) {
-        ServiceClient shop = service.of(member);
+    public static void deliver(Member member, Consumer<Email> mailer) {
+        ServiceClient shop = Shop.SERVICE.of(member);
         member.whileLeader("outbox", term -> {
             while (true) {
                 for (Email email : shop.await(new Unsent(), emails -> !emails.isEmpty())) {

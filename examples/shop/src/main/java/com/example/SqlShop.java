@@ -12,7 +12,6 @@ import com.example.Shop.Sent;
 import com.example.Shop.Stock;
 import com.example.Shop.Unsent;
 import dev.pando.service.Handlers;
-import dev.pando.service.Service;
 import dev.pando.sqlite.Sqlite;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -29,13 +28,14 @@ public final class SqlShop {
             CREATE TABLE outbox (id INTEGER PRIMARY KEY REFERENCES orders, recipient TEXT, text TEXT);
             """);
 
-    public static final Handlers<Connection, Connection> HANDLERS = handlers(Shop.SERVICE, DATABASE);
+    public static final Handlers<Connection, Connection> HANDLERS = handlers(DATABASE);
 
     private SqlShop() {}
 
-    /** A later release passes a service with a higher version, and a database with that version's migration. */
-    public static Handlers<Connection, Connection> handlers(Service service, Sqlite database) {
-        return service.onStore(database)
+    /** A later release passes a database with a migration. */
+    public static Handlers<Connection, Connection> handlers(Sqlite database) {
+        return Shop.SERVICE
+                .transactional(database)
                 .onCommand(Restock.class, SqlShop::restock)
                 .onCommand(Place.class, SqlShop::place)
                 .onVoidCommand(Sent.class, (db, sent) -> run(db, "DELETE FROM outbox WHERE id = ?", sent.id()))

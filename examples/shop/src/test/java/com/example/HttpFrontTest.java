@@ -41,10 +41,10 @@ class HttpFrontTest {
     @BeforeEach
     void startWithThreeTeas() throws IOException {
         RaftOptions options = Raft.options().electionTimeout(Duration.ofSeconds(5));
-        cluster = TestCluster.start(HeapShop.HANDLERS.register(options));
+        cluster = TestCluster.start(TableShop.HANDLERS.register(options));
         for (Member member : cluster.members()) {
-            fronts.add(new HttpFront(member, Shop.SERVICE, 0, executor));
-            Outbox.deliver(member, Shop.SERVICE, firstEmail::complete);
+            fronts.add(new HttpFront(member, 0, executor));
+            Outbox.deliver(member, firstEmail::complete);
         }
         assertEquals(teas(3), post(0, "/stock", "first", "{'item':'tea','count':3}"));
     }

@@ -2,12 +2,12 @@ package dev.pando.applications;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 
-import com.example.HeapShop;
 import com.example.HttpFront;
 import com.example.Outbox;
 import com.example.Shop;
 import com.example.Shop.Email;
 import com.example.SqlShop;
+import com.example.TableShop;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.service.Handlers;
@@ -28,7 +28,7 @@ final class ShopProcess extends MemberProcess {
 
     /** The code that an instance runs. */
     enum Release {
-        HEAP,
+        TABLES,
         SQLITE,
         SQLITE_MIGRATED;
 
@@ -38,10 +38,9 @@ final class ShopProcess extends MemberProcess {
 
         Handlers<?, ?> handlers() {
             return switch (this) {
-                case HEAP -> HeapShop.HANDLERS;
+                case TABLES -> TableShop.HANDLERS;
                 case SQLITE -> SqlShop.HANDLERS;
-                case SQLITE_MIGRATED ->
-                    SqlShop.handlers(Shop.SERVICE.version(1), SqlShop.DATABASE.migration(1, MIGRATION));
+                case SQLITE_MIGRATED -> SqlShop.handlers(SqlShop.DATABASE.migration(1, MIGRATION));
             };
         }
     }
@@ -68,12 +67,9 @@ final class ShopProcess extends MemberProcess {
             Handlers<?, ?> handlers = Release.valueOf(System.getenv("RELEASE")).handlers();
             Member member = handlers.register(options).run(args[2]);
             long snapshotIndex = member.status().vitals().storage().snapshotIndex();
-            Outbox.deliver(member, handlers.service(), email -> send(email, directory.resolve(EMAILS)));
-            HttpFront front = new HttpFront(
-                    member, handlers.service(), URI.create(args[3]).getPort(), Executors.newCachedThreadPool());
-            serve(member, snapshotIndex, toTest, () -> handlers.service()
-                    .of(member)
-                    .read(new Shop.Unsent()));
+            Outbox.deliver(member, email -> send(email, directory.resolve(EMAILS)));
+            HttpFront front = new HttpFront(member, URI.create(args[3]).getPort(), Executors.newCachedThreadPool());
+            serve(member, snapshotIndex, toTest, () -> Shop.SERVICE.of(member).read(new Shop.Unsent()));
             front.close();
             System.exit(1);
         }

@@ -95,7 +95,7 @@ final class ShopTest {
 
     @Test
     void killsAndRepeatedKeysLeaveEveryOrderOnceAndLoseNoEmail() throws Exception {
-        start(Release.HEAP);
+        start(Release.TABLES);
         killInTurn(KILLS);
         checkAll();
     }

@@ -12,12 +12,12 @@ import dev.pando.testkit.MachineSimulation;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-class HeapShopTest {
-    /** Fails if a handler is not deterministic, or if a snapshot loses a part of the state. */
+class TableShopTest {
+    /** Fails if a member cannot apply a command's changes, or if a query has another result after a restore. */
     @Test
     void membersAgreeThroughCrashesAndPartitions() {
-        MachineSimulation.of(HeapShop.HANDLERS.machine(), HeapShopTest::command)
-                .queries(Shop.SERVICE.queryType(), HeapShopTest::query)
+        MachineSimulation.of(TableShop.HANDLERS.machine(), TableShopTest::command)
+                .queries(Shop.SERVICE.queryType(), TableShopTest::query)
                 .seeds(3)
                 .run();
     }

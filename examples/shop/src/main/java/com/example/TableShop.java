@@ -1,0 +1,68 @@
+package com.example;
+
+import com.example.Shop.Email;
+import com.example.Shop.FindOrder;
+import com.example.Shop.FindStock;
+import com.example.Shop.NoSuchOrder;
+import com.example.Shop.Order;
+import com.example.Shop.OutOfStock;
+import com.example.Shop.Place;
+import com.example.Shop.Restock;
+import com.example.Shop.Sent;
+import com.example.Shop.Stock;
+import com.example.Shop.Unsent;
+import dev.pando.service.Handlers;
+import dev.pando.service.ReadTransaction;
+import dev.pando.service.Table;
+import dev.pando.service.Tables;
+import dev.pando.service.Transaction;
+
+/** The shop's tables on the heap, and its handlers. Each command is a transaction, so one that throws changes nothing. */
+public final class TableShop {
+    private static final Table<String, Stock> STOCK = Table.of("stock", String.class, Stock.class);
+    private static final Table<Long, Order> ORDERS = Table.of("orders", Long.class, Order.class);
+    private static final Table<Long, Email> OUTBOX = Table.of("outbox", Long.class, Email.class);
+    private static final Table<String, Long> COUNTERS = Table.of("counters", String.class, Long.class);
+
+    public static final Handlers<Transaction, ReadTransaction> HANDLERS = Shop.SERVICE
+            .transactional(Tables.onHeap(STOCK, ORDERS, OUTBOX, COUNTERS))
+            .onCommand(Restock.class, TableShop::restock)
+            .onCommand(Place.class, TableShop::place)
+            .onVoidCommand(Sent.class, (tx, sent) -> tx.remove(OUTBOX, sent.id()))
+            .onQuery(FindStock.class, (tx, find) -> stockOf(tx, find.item()))
+            .onQuery(FindOrder.class, TableShop::findOrder)
+            .onQuery(Unsent.class, (tx, unsent) -> tx.scan(OUTBOX).limit(100).values());
+
+    private TableShop() {}
+
+    private static Stock restock(Transaction tx, Restock restock) {
+        long available = stockOf(tx, restock.item()).available();
+        Stock stock = new Stock(restock.item(), available + restock.count());
+        tx.put(STOCK, stock.item(), stock);
+        return stock;
+    }
+
+    private static Order place(Transaction tx, Place place) {
+        long available = stockOf(tx, place.item()).available();
+        if (available < place.count()) {
+            throw new OutOfStock(place.item(), available);
+        }
+        tx.put(STOCK, place.item(), new Stock(place.item(), available - place.count()));
+
+        long id = tx.update(COUNTERS, "orders", 0L, last -> last + 1);
+        Order order = new Order(id, place.item(), place.count(), place.customer());
+        tx.put(ORDERS, id, order);
+
+        String text = "You ordered " + order.count() + " x " + order.item() + ".";
+        tx.put(OUTBOX, id, new Email(id, order.customer(), text));
+        return order;
+    }
+
+    private static Stock stockOf(ReadTransaction tx, String item) {
+        return tx.get(STOCK, item).orElse(new Stock(item, 0));
+    }
+
+    private static Order findOrder(ReadTransaction tx, FindOrder find) {
+        return tx.get(ORDERS, find.id()).orElseThrow(() -> new NoSuchOrder(find.id()));
+    }
+}
