@@ -1,5 +1,3 @@
-pando:
-  maps: notes                  # a ReplicatedMap of this name can be injected
 server:
   shutdown: graceful           # requests are finished before the member stops
 management:

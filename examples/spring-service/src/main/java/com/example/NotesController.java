@@ -1,7 +1,9 @@
 package com.example;
 
-import dev.pando.recipes.MapValue;
-import dev.pando.recipes.ReplicatedMap;
+import com.example.Notes.Find;
+import com.example.Notes.Note;
+import com.example.Notes.Save;
+import dev.pando.service.ServiceClient;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -14,19 +16,19 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping("/notes/{name}")
 class NotesController {
-    private final ReplicatedMap notes;
+    private final ServiceClient notes;
 
-    NotesController(ReplicatedMap notes) {
+    NotesController(ServiceClient notes) {
         this.notes = notes;
     }
 
     @PutMapping
-    void put(@PathVariable String name, @RequestBody byte[] note) {
-        notes.put(name, note);
+    void put(@PathVariable String name, @RequestBody String text) {
+        notes.submit(new Save(name, text));
     }
 
-    @GetMapping
-    ResponseEntity<byte[]> get(@PathVariable String name) {
-        return ResponseEntity.of(notes.get(name).map(MapValue::bytes));
+    @GetMapping(produces = "text/plain")
+    ResponseEntity<String> get(@PathVariable String name) {
+        return ResponseEntity.of(notes.read(new Find(name)).map(Note::text));
     }
 }

@@ -50,6 +50,7 @@ class ThreeInstancesTest {
                     ConfigurableApplicationContext third = run("3", join)) {
                 send(second, "/notes/milk", HttpRequest.newBuilder().PUT(BodyPublishers.ofString("two pints")));
                 assertEquals("two pints", send(third, "/notes/milk", HttpRequest.newBuilder()));
+                assertEquals("", send(third, "/notes/bread", HttpRequest.newBuilder()));
                 assertEquals(
                         "{\"status\":\"UP\"}", send(third, "/actuator/health/readiness", HttpRequest.newBuilder()));
             }

@@ -2,6 +2,7 @@ package dev.pando.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.testsupport.ChildJvm;
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -23,9 +25,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
 
 /**
- * Runs {@link RecipesApplication} in its own JVM, to test signals, Spring's ahead-of-time (AOT) processing, and
+ * Runs an application in its own JVM, to test signals, linking, Spring's ahead-of-time (AOT) processing, and
  * training runs. A training run creates the beans and exits, so that a build can record the loaded classes.
  */
 @Tag("slow")
@@ -70,12 +76,12 @@ final class ApplicationProcessTest {
     }
 
     private Process java(String... arguments) throws IOException {
+        return javaOn("generated" + File.pathSeparator + ChildJvm.CLASS_PATH, arguments);
+    }
+
+    private Process javaOn(String classPath, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                ChildJvm.JAVA,
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+NeverActAsServerClassMachine",
-                "-cp",
-                "generated" + File.pathSeparator + ChildJvm.CLASS_PATH));
+                ChildJvm.JAVA, "-XX:TieredStopAtLevel=1", "-XX:+NeverActAsServerClassMachine", "-cp", classPath));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .directory(dir.toFile())
@@ -131,6 +137,30 @@ final class ApplicationProcessTest {
             assertThat(outputOf(training, 0)).contains("visits=1 sum=101");
         }
         assertThat(dir.resolve("data")).doesNotExist();
+    }
+
+    @EnableAutoConfiguration
+    static class WithoutServices {
+        public static void main(String[] args) {
+            try (ConfigurableApplicationContext context = SpringApplication.run(WithoutServices.class, args)) {
+                long visitCount =
+                        context.getBean("visits", ReplicatedCounter.class).incrementAndGet();
+                boolean hasServices = ClassUtils.isPresent("dev.pando.service.Handlers", null);
+                System.out.println("visits=" + visitCount + " services=" + hasServices);
+            }
+        }
+    }
+
+    @Test
+    void applicationRunsWithoutTheServiceModule() throws Exception {
+        String classPath = Stream.of(ChildJvm.CLASS_PATH.split(File.pathSeparator))
+                .filter(entry -> !entry.contains(File.separator + "pando-service" + File.separator))
+                .collect(Collectors.joining(File.pathSeparator));
+
+        Process application =
+                javaOn(classPath, WithoutServices.class.getName(), "--pando.found=true", "--pando.listen=:0");
+
+        assertThat(outputOf(application, 0)).contains("visits=1 services=false");
     }
 
     @Test

@@ -58,7 +58,7 @@ final class ServiceBeansTest {
                 .run(context -> assertThat(context).doesNotHaveBean(ServiceClient.class));
     }
 
-    /** The example application, which has no such dependency at all, also covers linking. */
+    /** The filter only hides the classes from conditions. {@link ApplicationProcessTest} covers linking without them. */
     @Test
     void theMemberStartsWithoutTheServiceModule() {
         application()
