@@ -136,9 +136,13 @@ sealed interface KeyType {
             return List.copyOf(accessors);
         }
 
+        /** The accessor of an {@code internal} property has a suffix, as in {@code component2$shop}. */
         private static Optional<Method> kotlinComponent(Class<?> type, int number) {
+            String name = "component" + number;
             return Stream.of(type.getDeclaredMethods())
-                    .filter(method -> method.getName().equals("component" + number) && method.getParameterCount() == 0)
+                    .filter(method -> method.getParameterCount() == 0)
+                    .filter(method ->
+                            method.getName().equals(name) || method.getName().startsWith(name + "$"))
                     .findAny();
         }
 

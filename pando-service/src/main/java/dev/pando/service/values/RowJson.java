@@ -1,5 +1,6 @@
 package dev.pando.service.values;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -17,6 +18,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the values of a table as JSON, and keeps the fields that only another release knows. Thread-safe. */
@@ -40,6 +42,7 @@ public final class RowJson<V> {
         ObjectMapper own = RequestJson.omittingAbsentComponents(declared, mapper)
                 .disable(SerializationFeature.INDENT_OUTPUT)
                 .registerModule(new SimpleModule("pando-unknown-fields").setDeserializerModifier(new NeverIgnoring()));
+        writeNullsOfKotlinRecords(declared, own);
         ObjectMapper exact = JsonType.exact(declared, own);
         this.type = type;
         this.json = JsonType.ofRequest(declared, exact);
@@ -47,6 +50,21 @@ public final class RowJson<V> {
                 .withHandler(new UnknownFieldHandler())
                 .without(DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES);
         this.isPlainData = Types.isPlainData(declared);
+    }
+
+    /** Kotlin reads an omitted property as its default value, so a {@code @JvmRecord} must not omit a null. */
+    private static void writeNullsOfKotlinRecords(JavaType declared, ObjectMapper mapper) {
+        JsonInclude.Value always = JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
+        for (Class<?> part : Types.partsOf(declared)) {
+            if (part.isRecord() && isOfKotlin(part)) {
+                mapper.configOverride(part).setInclude(always);
+            }
+        }
+    }
+
+    private static boolean isOfKotlin(Class<?> type) {
+        return Stream.of(type.getDeclaredAnnotations())
+                .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
     }
 
     private static final class UnknownFieldHandler extends DeserializationProblemHandler {
