@@ -39,11 +39,22 @@ final class RocksRows implements RowStore {
     /** Opens a directory that is empty, or has a checkpoint of tables in RocksDB or on the heap. */
     static RowStore open(MachineContext context) {
         if (!TablesFile.isIn(context.directory())) {
+            requireRocksDbOrEmpty(context.directory());
             return new RocksRows(new RocksStore(context));
         }
         RocksRows rows = new RocksRows(new RocksStore(new Conversion(context)));
         TablesFile.load(context.directory(), rows);
         return rows;
+    }
+
+    /** RocksDB would create an empty database beside another store's files, and the next snapshot would lack them. */
+    private static void requireRocksDbOrEmpty(Path directory) {
+        List<String> names = TablesFile.namesIn(directory);
+        boolean isRocksDb = names.stream().anyMatch(name -> name.equals("CURRENT") || name.startsWith("MANIFEST-"));
+        if (!names.isEmpty() && !isRocksDb) {
+            throw new IllegalStateException("The service's checkpoint does not come from tables. It has the files "
+                    + names + ". Run the service with the kind of store that it was created with.");
+        }
     }
 
     /** Lets RocksDB be written while the checkpoint is opened, because its rows stay the same. */

@@ -12,6 +12,7 @@ import dev.pando.service.tables.HeapBudget;
 import dev.pando.service.tables.HeapRows;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.RowStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -238,6 +239,18 @@ final class TablesTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> tables.read(tx -> tx.get(byText, "1")))
                 .withMessageContaining("keys of another type than String");
+    }
+
+    @Test
+    void checkpointOfAnotherKindOfStoreIsRejected() throws Exception {
+        Path checkpoint = Files.createDirectory(dir.resolve("sqlite"));
+        Files.writeString(checkpoint.resolve("data.db"), "rows");
+
+        for (Tables release : List.of(Tables.onHeap(NOTES), Tables.inRocksDb(NOTES))) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> tables.restartFrom(checkpoint, release))
+                    .withMessageContaining("checkpoint does not come from tables");
+        }
     }
 
     @Test

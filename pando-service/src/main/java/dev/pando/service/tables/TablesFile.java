@@ -35,7 +35,7 @@ public final class TablesFile {
         return namesIn(directory).contains(NAME);
     }
 
-    static List<String> namesIn(Path directory) {
+    public static List<String> namesIn(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).toList();
         } catch (IOException e) {
