@@ -24,7 +24,7 @@ final class TableMutants {
             Mutant.of(
                     "tables-annotation-hides-unknown-fields",
                     "A class that ignores unknown fields drops them.",
-                    SERVICE.edit("values/RowJson", "builder.setIgnoreUnknownProperties(false);", "")),
+                    SERVICE.edit("values/NeverIgnoring", "builder.setIgnoreUnknownProperties(false);", "")),
             Mutant.of(
                     "tables-changed-key-type-misses-rows",
                     "After a change of the key's type, a table seems empty.",

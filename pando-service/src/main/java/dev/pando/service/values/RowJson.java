@@ -2,8 +2,6 @@ package dev.pando.service.values;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -11,10 +9,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,13 +36,16 @@ public final class RowJson<V> {
         JavaType declared = mapper.constructType(type);
         ObjectMapper own = RequestJson.omittingAbsentComponents(declared, mapper)
                 .disable(SerializationFeature.INDENT_OUTPUT)
-                .registerModule(new SimpleModule("pando-unknown-fields").setDeserializerModifier(new NeverIgnoring()));
+                .registerModule(new NeverIgnoring());
         writeNullsOfKotlinRecords(declared, own);
         ObjectMapper exact = JsonType.exact(declared, own);
         this.type = type;
         this.json = JsonType.ofRequest(declared, exact);
         this.reader = exact.readerFor(type)
                 .withHandler(new UnknownFieldHandler())
+                .with(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
+                .without(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+                .without(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
                 .without(DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES);
         this.isPlainData = Types.isPlainData(declared);
     }
@@ -80,17 +78,6 @@ public final class RowJson<V> {
             names.add(name);
             in.skipChildren();
             return true;
-        }
-    }
-
-    /** {@code ignoreUnknown = true} would hide a field from the handler, so an overwrite would drop it. */
-    @SuppressWarnings("serial") // never serialized
-    private static final class NeverIgnoring extends BeanDeserializerModifier {
-        @Override
-        public BeanDeserializerBuilder updateBuilder(
-                DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
-            builder.setIgnoreUnknownProperties(false);
-            return builder;
         }
     }
 

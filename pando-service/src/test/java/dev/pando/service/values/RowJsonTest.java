@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.math.BigDecimal;
@@ -33,6 +36,24 @@ final class RowJsonTest {
 
     @JsonIgnoreProperties("removed")
     record Renamed(@JsonAlias("gift") Item present) {}
+
+    record LenientPart(
+            @JsonIgnoreProperties(value = "removed", ignoreUnknown = true)
+            Item gift) {}
+
+    record Flat(@JsonUnwrapped Item gift) {}
+
+    record HasFlat(List<Flat> parts) {}
+
+    @JsonIncludeProperties("total")
+    record Selected(int total) {}
+
+    enum Color {
+        @JsonEnumDefaultValue
+        OTHER
+    }
+
+    record Painted(Color color) {}
 
     record Numbers(double real, BigDecimal decimal) {}
 
@@ -109,6 +130,35 @@ final class RowJsonTest {
         assertThat(overwrite("{'total':1,'new':2}", new Lenient(3))).isEqualTo("{'total':3,'new':2}");
         assertThat(overwrite(lenient, Item.class, "{'name':'a','new':2}", new Item("b")))
                 .isEqualTo("{'name':'b','new':2}");
+    }
+
+    @Test
+    void componentThatIgnoresUnknownFieldsDoesNotDropThem() {
+        assertThat(overwrite("{'gift':{'name':'a','removed':1,'new':2}}", new LenientPart(new Item("b"))))
+                .isEqualTo("{'gift':{'name':'b','new':2}}");
+    }
+
+    @Test
+    void annotationThatHidesUnknownFieldsIsRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new RowJson<>(HasFlat.class, JsonType.newMapper()))
+                .withMessageContainingAll("@JsonUnwrapped", "RowJsonTest$Flat");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new RowJson<>(Selected.class, JsonType.newMapper()))
+                .withMessageContainingAll("@JsonIncludeProperties", "Selected");
+    }
+
+    @Test
+    void lenientMapperDoesNotReplaceAnUnknownConstant() {
+        for (DeserializationFeature leniency : List.of(
+                DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL,
+                DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)) {
+            RowJson<Painted> json = new RowJson<>(Painted.class, new ObjectMapper().enable(leniency));
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> json.decode("{\"color\":\"BLUE\"}".getBytes(UTF_8)))
+                    .withMessageContaining("BLUE");
+        }
     }
 
     @Test
