@@ -55,7 +55,7 @@ final class TableWriter extends TableReader implements Transaction {
     @Override
     <V> V decode(TableCodec<?, V> codec, byte[] key, byte[] stored) {
         RowJson.Decoded<V> decoded = codec.decode(key, stored);
-        if (decoded.unknownNames().isEmpty()) {
+        if (decoded.unknownFields().isEmpty()) {
             lastCodec = codec;
             lastValue = stored;
         }

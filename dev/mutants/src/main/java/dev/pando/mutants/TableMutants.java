@@ -16,7 +16,7 @@ final class TableMutants {
             Mutant.of(
                     "tables-overwrite-drops-unknown-fields",
                     "An old release drops the fields of a newer one.",
-                    SERVICE.edit("TableWriter", "if (decoded.unknownNames().isEmpty()) {", "if (true) {")),
+                    SERVICE.edit("TableWriter", "if (decoded.unknownFields().isEmpty()) {", "if (true) {")),
             Mutant.of(
                     "tables-ambiguous-element-loses-its-fields",
                     "A changed element of a list silently loses its unknown fields.",

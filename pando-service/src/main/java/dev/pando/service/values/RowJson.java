@@ -12,14 +12,18 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the values of a table as JSON, and keeps the fields that only another release knows. Thread-safe. */
 public final class RowJson<V> {
-    /** Holds the unknown names while this thread decodes. An attribute would cost a reader for each row. */
-    private static final ThreadLocal<@Nullable List<String>> UNKNOWN = new ThreadLocal<>();
+    /** Holds the unknown fields while this thread decodes. An attribute would cost a reader for each row. */
+    private static final ThreadLocal<@Nullable List<Field>> UNKNOWN = new ThreadLocal<>();
 
     private final Class<V> type;
     private final JsonType json;
@@ -28,8 +32,11 @@ public final class RowJson<V> {
     /** Whether every value that can be encoded can also be decoded. */
     private final boolean isPlainData;
 
-    /** @param unknownNames has a name for each occurrence of a field that the value's classes lack, at any depth */
-    public record Decoded<V>(V value, List<String> unknownNames) {}
+    /** A field in the JSON of an object, and the class to which that object was decoded. */
+    public record Field(Class<?> owner, String name) {}
+
+    /** @param unknownFields has each occurrence of a field that the value's classes lack, at any depth */
+    public record Decoded<V>(V value, List<Field> unknownFields) {}
 
     /** @throws IllegalArgumentException if the mapper cannot write or read a part of the type */
     public RowJson(Class<V> type, ObjectMapper mapper) {
@@ -70,12 +77,12 @@ public final class RowJson<V> {
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser in, JsonDeserializer<?> of, Object owner, String name)
                 throws IOException {
-            List<String> names = UNKNOWN.get();
-            if (names == null) {
-                names = new ArrayList<>();
-                UNKNOWN.set(names);
+            List<Field> fields = UNKNOWN.get();
+            if (fields == null) {
+                fields = new ArrayList<>();
+                UNKNOWN.set(fields);
             }
-            names.add(name);
+            fields.add(new Field(owner instanceof Class<?> unbuilt ? unbuilt : owner.getClass(), name));
             in.skipChildren();
             return true;
         }
@@ -85,22 +92,34 @@ public final class RowJson<V> {
     public byte[] encode(V value) {
         byte[] encoded = json.encode(value);
         if (!isPlainData) {
-            decode(encoded);
+            requireNoLostFields(decode(encoded));
         }
         return encoded;
     }
 
+    /** Jackson writes the fields of a subclass, but reads the declared class. */
+    private void requireNoLostFields(Decoded<V> decoded) {
+        if (decoded.unknownFields.isEmpty()) {
+            return;
+        }
+        List<Field> lost = difference(decoded.unknownFields, unknownFieldsOf(json.encode(decoded.value)));
+        if (!lost.isEmpty()) {
+            throw new IllegalArgumentException("The " + type.getName() + " would lose its fields " + namesOf(lost)
+                    + " when it is read. If it holds a subclass of a declared class, make that class sealed.");
+        }
+    }
+
     /** @throws IllegalArgumentException if this release cannot decode the value */
     public Decoded<V> decode(byte[] encoded) {
-        List<String> outer = UNKNOWN.get();
+        List<Field> outer = UNKNOWN.get();
         UNKNOWN.set(null);
         try {
             V value = reader.readValue(encoded);
             if (value == null) {
                 throw new IOException("It decodes to null.");
             }
-            List<String> names = UNKNOWN.get();
-            return new Decoded<>(value, names == null ? List.of() : names);
+            List<Field> fields = UNKNOWN.get();
+            return new Decoded<>(value, fields == null ? List.of() : fields);
         } catch (IOException e) {
             throw new IllegalArgumentException("Cannot decode " + type.getName() + " from JSON: " + e.getMessage(), e);
         } finally {
@@ -115,9 +134,54 @@ public final class RowJson<V> {
      * @throws IllegalArgumentException if an unknown field has no certain place in the new value
      */
     public byte[] overwrite(byte[] stored, Decoded<V> decoded, V value) {
-        if (decoded.unknownNames.isEmpty()) {
+        if (decoded.unknownFields.isEmpty()) {
             return encode(value);
         }
-        return UnknownFields.carryOver(stored, json.encode(decoded.value), encode(value), decoded.unknownNames);
+        byte[] written = encode(value);
+        byte[] known = json.encode(decoded.value);
+        List<Field> foreign = difference(decoded.unknownFields, unknownFieldsOf(known));
+        if (foreign.isEmpty()) {
+            return written;
+        }
+        UnknownFields fields = new UnknownFields(namesOf(foreign));
+        byte[] result = fields.carryOver(stored, known, written, foreign.size());
+        if (!areStillUnknown(foreign, fields.copiedCount(), written, result)) {
+            throw fields.cannotKeep("they would get another meaning, as in another case of a sealed type");
+        }
+        return result;
+    }
+
+    /** Returns whether each copied field is an unknown field of the same class as in the stored value. */
+    private boolean areStillUnknown(List<Field> foreign, int copiedCount, byte[] written, byte[] result) {
+        List<Field> kept;
+        try {
+            kept = difference(unknownFieldsOf(result), unknownFieldsOf(written));
+        } catch (IllegalArgumentException e) { // a copied field is known at its new place, and does not fit there
+            return false;
+        }
+        return kept.size() == copiedCount && difference(kept, foreign).isEmpty();
+    }
+
+    /** Even this release's own JSON has unknown fields if a class writes a computed property. */
+    private List<Field> unknownFieldsOf(byte[] encoded) {
+        return decode(encoded).unknownFields;
+    }
+
+    /** Removes one occurrence of a field for each of its occurrences in the second list. */
+    private static List<Field> difference(List<Field> fields, List<Field> removed) {
+        Map<Field, Integer> counts = new HashMap<>();
+        removed.forEach(field -> counts.merge(field, 1, Integer::sum));
+        List<Field> rest = new ArrayList<>();
+        for (Field field : fields) {
+            int count = counts.merge(field, -1, Integer::sum);
+            if (count < 0) {
+                rest.add(field);
+            }
+        }
+        return rest;
+    }
+
+    private static Set<String> namesOf(List<Field> fields) {
+        return new TreeSet<>(fields.stream().map(Field::name).toList());
     }
 }

@@ -9,13 +9,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * When an old release overwrites a row, this class copies the fields that it does not know into the new value. It
@@ -30,21 +27,31 @@ final class UnknownFields {
 
     private final Set<String> names;
 
-    private UnknownFields(Collection<String> names) {
-        this.names = new TreeSet<>(names);
+    private int copiedCount;
+
+    UnknownFields(Set<String> names) {
+        this.names = names;
     }
 
-    /** See {@link RowJson#overwrite}. */
-    static byte[] carryOver(byte[] stored, byte[] known, byte[] written, List<String> unknownNames) {
-        UnknownFields fields = new UnknownFields(unknownNames);
+    /** Returns how many fields {@link #carryOver} has found a place for. */
+    int copiedCount() {
+        return copiedCount;
+    }
+
+    /**
+     * See {@link RowJson#overwrite}.
+     *
+     * @param unknownCount how many unknown fields the stored document has
+     */
+    byte[] carryOver(byte[] stored, byte[] known, byte[] written, int unknownCount) {
         try {
             JsonNode storedTree = parse(stored);
             JsonNode knownTree = parse(known);
-            if (fields.count(storedTree, knownTree) < unknownNames.size()) { // as below a renamed field
-                throw fields.cannotKeep("their place in the row is unclear");
+            if (count(storedTree, knownTree) < unknownCount) { // as below a renamed field
+                throw cannotKeep("their place in the row is unclear");
             }
             JsonNode result = parse(written);
-            fields.copy(storedTree, knownTree, result);
+            copy(storedTree, knownTree, result);
             return TREES.writeValueAsBytes(result);
         } catch (IOException e) {
             throw new IllegalArgumentException("Cannot keep the row's unknown fields: " + e.getMessage(), e);
@@ -81,6 +88,7 @@ final class UnknownFields {
                 String name = field.getKey();
                 if (isUnknown(name, known)) {
                     object.putIfAbsent(name, field.getValue());
+                    copiedCount++;
                 } else {
                     copy(field.getValue(), known.path(name), object.path(name));
                 }
@@ -118,7 +126,7 @@ final class UnknownFields {
         }
     }
 
-    private IllegalArgumentException cannotKeep(String reason) {
+    IllegalArgumentException cannotKeep(String reason) {
         return new IllegalArgumentException("The row has fields that this release does not know, " + names + ", and "
                 + reason
                 + ". Retry once all members have the release that wrote them. If you have removed such a field,"

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -63,7 +64,28 @@ final class RowJsonTest {
         record Open(int total) implements State {}
 
         record Paid(int total) implements State {}
+
+        record Refunded(@JsonProperty("new") Optional<Integer> cents) implements State {}
     }
+
+    record Moved(@JsonAlias("new") String name, Item gift) {}
+
+    record Computed(int total) {
+        @JsonProperty
+        int twice() {
+            return 2 * total;
+        }
+    }
+
+    static class Pet {
+        int age;
+    }
+
+    static final class Dog extends Pet {
+        int tricks;
+    }
+
+    record Owner(Pet pet) {}
 
     private static <V> String overwrite(ObjectMapper mapper, Class<V> type, String stored, V value) {
         RowJson<V> json = new RowJson<>(type, mapper);
@@ -171,14 +193,35 @@ final class RowJsonTest {
     }
 
     @Test
-    void anotherCaseOfASealedTypeKeepsTheFields() {
-        RowJson<State> json = new RowJson<>(State.class, JsonType.newMapper());
-        String open = new String(json.encode(new State.Open(1)), UTF_8).replace("1", "1,\"new\":2");
+    void fieldsOfASealedTypeStayWithTheirCase() {
+        String stored = "{'@type':'Open','total':1,'new':2}";
 
-        String paid = overwrite(JsonType.newMapper(), State.class, open, new State.Paid(3));
+        assertThat(overwrite(JsonType.newMapper(), State.class, stored, new State.Open(3)))
+                .isEqualTo("{'@type':'Open','total':3,'new':2}");
+        for (State other : List.of(new State.Paid(3), new State.Refunded(Optional.empty()))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> overwrite(JsonType.newMapper(), State.class, stored, other))
+                    .withMessageContaining("fields that this release does not know, [new]");
+        }
+    }
 
-        assertThat(json.decode(paid.replace('\'', '"').getBytes(UTF_8)))
-                .isEqualTo(new RowJson.Decoded<>(new State.Paid(3), List.of("new")));
+    @Test
+    void aliasWithTheNameOfAnUnknownFieldDoesNotCorruptTheRow() {
+        assertCannotKeep("{'new':'a','gift':{'name':'b','new':1}}", new Moved("c", new Item("b")));
+    }
+
+    @Test
+    void computedPropertyIsNotAFieldOfAnotherRelease() {
+        assertThat(overwrite("{'total':1,'twice':2}", new Computed(2))).isEqualTo("{'total':2,'twice':4}");
+        assertThat(overwrite("{'total':1,'twice':2,'new':3}", new Computed(2)))
+                .isEqualTo("{'total':2,'twice':4,'new':3}");
+    }
+
+    @Test
+    void subclassThatWouldBeReadAsItsSuperclassIsNotWritten() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new RowJson<>(Owner.class, JsonType.newMapper()).encode(new Owner(new Dog())))
+                .withMessageContaining("would lose its fields [tricks]");
     }
 
     @Test
