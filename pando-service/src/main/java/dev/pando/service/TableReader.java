@@ -3,7 +3,9 @@ package dev.pando.service;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +17,9 @@ class TableReader implements ReadTransaction {
     private final Rows base;
     private final Runnable limits;
     private final Thread thread = Thread.currentThread();
+
+    /** The names of the tables that were seen to have no stored key, and so no key type to check. */
+    private final List<String> emptyTables = new ArrayList<>();
 
     private boolean isEnded;
 
@@ -60,7 +65,7 @@ class TableReader implements ReadTransaction {
             throw new IllegalArgumentException("The service does not have this " + table + ". Keep the Table in one"
                     + " constant, and pass it to Tables.onHeap() or Tables.inRocksDb().");
         }
-        if (!catalog.checked.contains(table.name())) {
+        if (!catalog.checked.contains(table.name()) && !emptyTables.contains(table.name())) {
             checkKeyType(table);
         }
         return (TableCodec<K, V>) codec;
@@ -73,6 +78,8 @@ class TableReader implements ReadTransaction {
         if (stored.hasNext()) {
             table.keys().checkParts(stored.next().key());
             catalog.checked.add(table.name());
+        } else {
+            emptyTables.add(table.name());
         }
     }
 
