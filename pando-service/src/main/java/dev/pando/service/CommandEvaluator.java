@@ -98,7 +98,7 @@ final class CommandEvaluator<W> {
         try {
             return store.evaluate(run, state -> {
                 Object value = handlers.ofCommand(request.type).handle(state, request.command, run);
-                run.setOutcome(encode(new Outcome.Result(request.type.name(), value, null)));
+                run.setOutcome(encodeResult(request.type, value));
             });
         } catch (RuntimeException e) {
             ErrorType declared = service.declarations().errorOf(e);
@@ -110,6 +110,11 @@ final class CommandEvaluator<W> {
             run.checkLimits(0);
             return NO_CHANGES;
         }
+    }
+
+    private byte[] encodeResult(RequestType command, @Nullable Object value) {
+        Outcome result = new Outcome.Result(command.name(), value, null);
+        return command.result().isImmutable() ? service.type().results().encode(result) : encode(result);
     }
 
     /** Also decodes the outcome, so that one which no caller could read fails its command before anything changes. */

@@ -70,12 +70,6 @@ public final class Handlers<W, V> {
         RaftOptions register(RaftOptions options, Handlers<W, V> handlers);
     }
 
-    /**
-     * @param handler receives the current time
-     * @param areDates whether times count from the epoch; otherwise they are in replicated time
-     */
-    record Deadlines<W, V>(Store.Work<V, Long> nextMs, VoidContextHandler<W, Long> handler, boolean areDates) {}
-
     Handlers(Service service, Placement<W, V> placement) {
         this(service, placement, Map.of(), Map.of(), null);
     }
@@ -146,9 +140,36 @@ public final class Handlers<W, V> {
     }
 
     /**
-     * Lets a {@linkplain Service#transactional transactional} service act at an instant, by the leader's clock. An instant
-     * that has passed during an outage is due as soon as there is a leader. If either function throws, commands
-     * continue, and the leader retries.
+     * Makes each row of a table a deadline. When the leader's clock reaches a row's instant, one transaction removes the
+     * row and runs the handler. A row whose instant has passed during an outage is due as soon as there is a leader. If
+     * the handler throws, the row remains and the leader retries it, while commands and later rows continue.
+     *
+     * @param table one of the service's {@link Tables}, whose key is an {@code Instant}, or a record that starts with one
+     * @throws IllegalArgumentException if the table is not such a table
+     * @since 0.6
+     */
+    public <K, T> Handlers<W, V> onDue(Table<K, T> table, VoidHandler<W, Map.Entry<K, T>> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return onDue(table, (state, row, context) -> handler.handle(state, row));
+    }
+
+    /** @since 0.6 */
+    public <K, T> Handlers<W, V> onDue(Table<K, T> table, VoidContextHandler<W, Map.Entry<K, T>> handler) {
+        Objects.requireNonNull(table, "table");
+        Objects.requireNonNull(handler, "handler");
+        if (!(placement instanceof TransactionalPlacement<W, V> current && current.hasTable(table))) {
+            throw Tables.notDeclared(table);
+        }
+        if (!table.keys().startsWithInstant()) {
+            throw new IllegalArgumentException("The rows of " + table + " cannot be deadlines. Its key must be an"
+                    + " Instant, or a record that starts with one, such as record Due(Instant time, String id).");
+        }
+        return withDeadlines(new DueRows<>(table, handler));
+    }
+
+    /**
+     * Like {@link #onDue(Table, VoidHandler)}, for deadlines that your code finds, as in a SQLite database. If either
+     * function throws, commands continue, but later deadlines wait until a retry succeeds.
      *
      * @param next returns the earliest deadline in the state. It runs after each command, so it must be fast
      * @param handler receives the current time, and handles and removes deadlines up to and including that time. If any
@@ -170,25 +191,14 @@ public final class Handlers<W, V> {
                     "Every member runs the handlers of " + service + ", so they cannot depend on"
                             + " a clock. Use onDeadline(), or implement it with Service.transactional().");
         }
-        return withDeadlines(new Deadlines<>(
-                state -> next.run(state).map(Handlers::epochMsOf).orElse(StateMachine.NO_DEADLINE),
+        return withDeadlines(new Deadlines.Computed<>(
+                state -> next.run(state).map(Deadlines::epochMsOf).orElse(StateMachine.NO_DEADLINE),
                 (state, nowMs, context) -> handler.handle(state, Instant.ofEpochMilli(nowMs), context),
                 /* areDates= */ true));
     }
 
-    /** Rounds up, so that the handler's time is never before its deadline. */
-    private static long epochMsOf(Instant deadline) {
-        if (deadline.isBefore(Instant.EPOCH)) {
-            return 0;
-        }
-        if (deadline.isAfter(Instant.ofEpochMilli(StateMachine.NO_DEADLINE))) {
-            return StateMachine.NO_DEADLINE;
-        }
-        return deadline.plusMillis(1).minusNanos(1).toEpochMilli();
-    }
-
     /**
-     * Like {@link #onDue}, for any service, in {@linkplain CommandContext#timeMs replicated time}. That time stops while
+     * Like {@link #onDue(Store.Work, VoidHandler)}, for any service, in {@linkplain CommandContext#timeMs replicated time}. That time stops while
      * the cluster has no leader.
      *
      * @param nextMs returns the earliest deadline in the state, or {@link StateMachine#NO_DEADLINE}. It runs after each
@@ -199,7 +209,7 @@ public final class Handlers<W, V> {
     public Handlers<W, V> onDeadline(Store.Work<V, Long> nextMs, VoidHandler<W, CommandContext> handler) {
         Objects.requireNonNull(nextMs, "nextMs");
         Objects.requireNonNull(handler, "handler");
-        return withDeadlines(new Deadlines<>(
+        return withDeadlines(new Deadlines.Computed<>(
                 nextMs, (state, nowMs, context) -> handler.handle(state, context), /* areDates= */ false));
     }
 

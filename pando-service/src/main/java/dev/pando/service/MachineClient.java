@@ -157,6 +157,9 @@ final class MachineClient implements ServiceClient {
     }
 
     private @Nullable Object valueOf(Object request, Outcome outcome) {
+        if (outcome instanceof Outcome.Evaluated evaluated) {
+            return valueOf(request, decode(evaluated.json()));
+        }
         if (outcome instanceof Outcome.Stored stored) {
             return valueOf(request, decode(stored));
         }
@@ -181,8 +184,12 @@ final class MachineClient implements ServiceClient {
                     + " lacked the memory to keep its result. Do not retry it; query the state instead. To keep all"
                     + " results, give the members more heap, or lower the limits of Service.keepKeys().");
         }
+        return decode(json.getBytes(UTF_8));
+    }
+
+    private Outcome decode(byte[] json) {
         try {
-            return service.type().results().decode(json.getBytes(UTF_8));
+            return service.type().results().decode(json);
         } catch (IllegalArgumentException e) {
             throw undecodable(e);
         }

@@ -1,5 +1,8 @@
 package dev.pando.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -63,9 +66,28 @@ sealed interface Outcome {
     }
 
     /**
-     * An outcome that was encoded earlier: at the first use of a request key, or by the leader that ran the handler.
+     * An outcome that was encoded at the first use of a request key.
      *
      * @param json null if this member has not kept it
      */
     record Stored(@Nullable String json) implements Outcome {}
+
+    /** An outcome that the leader has encoded into an effect. Clients receive that JSON as it is. */
+    @SuppressWarnings("ArrayRecordComponent") // compared by its content
+    record Evaluated(byte[] json) implements Outcome {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Evaluated evaluated && Arrays.equals(json, evaluated.json);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(json);
+        }
+
+        @Override
+        public String toString() {
+            return new String(json, UTF_8);
+        }
+    }
 }

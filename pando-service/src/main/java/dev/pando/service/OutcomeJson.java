@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Two parts may differ between correct members, and are not compared. The message of an error may depend on the
- * locale or the release. The first outcome of a duplicate has the fields of the release that stored it. A
- * transactional service responds in the form of a duplicate, because a member need not know the classes of a result.
+ * locale or the release. The first outcome of a duplicate has the fields of the release that stored it.
  */
 final class OutcomeJson {
     private static final SerializedString TYPE = new SerializedString("type");
@@ -61,6 +60,10 @@ final class OutcomeJson {
     }
 
     private void write(Outcome outcome, JsonGenerator out) throws IOException {
+        if (outcome instanceof Outcome.Evaluated evaluated) {
+            out.writeRawValue(evaluated.toString());
+            return;
+        }
         out.writeStartObject();
         if (outcome instanceof Outcome.Result result) {
             writeType(result.name, out);

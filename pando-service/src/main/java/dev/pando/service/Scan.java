@@ -33,6 +33,18 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
     /** Keeps the keys that are lower than this one. */
     Scan<K, V> before(K key);
 
+    /** Keeps the keys whose first components are these, or are higher. */
+    Scan<K, V> from(Object first, Object... further);
+
+    /** Keeps the keys whose first components are higher than these. */
+    Scan<K, V> after(Object first, Object... further);
+
+    /** Keeps the keys whose first components are these, or are lower. */
+    Scan<K, V> through(Object first, Object... further);
+
+    /** Keeps the keys whose first components are lower than these. */
+    Scan<K, V> before(Object first, Object... further);
+
     /**
      * Keeps the keys whose first components are equal to these. If the keys are strings, it keeps those that start with
      * the given text.
@@ -44,6 +56,13 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
     /** Starts at the highest key. The bounds keep their meaning. */
     Scan<K, V> descending();
 
+    /**
+     * Keeps the keys that follow a key in the scan's direction, for paging.
+     *
+     * @param last the last key of the previous page; empty for the first page
+     */
+    Scan<K, V> continueAfter(Optional<K> last);
+
     /** Ends the scan after this many rows. */
     Scan<K, V> limit(int rows);
 
@@ -51,6 +70,9 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
     Stream<Map.Entry<K, V>> stream();
 
     Optional<Map.Entry<K, V>> first();
+
+    /** Counts the rows by visiting each, without decoding any. */
+    long count();
 
     /** Returns the keys, without decoding any value. */
     List<K> keys();

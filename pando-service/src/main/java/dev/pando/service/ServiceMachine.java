@@ -106,20 +106,23 @@ abstract class ServiceMachine<W, V> extends QueryableService<V> {
     }
 
     private long applicationDeadlineMs() {
-        Handlers.Deadlines<W, V> deadlines = handlers.deadlines();
-        return deadlines == null ? NO_DEADLINE : Unchecked.call(() -> inspect(deadlines.nextMs()));
+        Deadlines<W, V> deadlines = handlers.deadlines();
+        return deadlines == null
+                ? NO_DEADLINE
+                : Unchecked.call(
+                        () -> inspect(state -> deadlines.next(state, null).timeMs()));
     }
 
     @Override
     public final void onDeadline(CommandContext context) {
         migrate(context);
         keys().expire(context.timeMs());
-        Handlers.Deadlines<W, V> deadlines = handlers.deadlines();
+        Deadlines<W, V> deadlines = handlers.deadlines();
         if (deadlines == null || applicationDeadlineMs() > context.timeMs()) {
             return;
         }
         Unchecked.call(() -> update(context, state -> {
-            deadlines.handler().handle(state, context.timeMs(), context);
+            deadlines.handle(state, Deadlines.Due.NEVER, context.timeMs(), context);
             return true;
         }));
     }

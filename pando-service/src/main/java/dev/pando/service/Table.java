@@ -30,9 +30,9 @@ public final class Table<K, V> {
     /**
      * @param name identifies the table's rows, so it must never change. It has 1 to 100 ASCII letters, digits, dots,
      *     hyphens and underscores
-     * @param keyType a string, a number, a boolean, an enum, a {@code UUID}, an {@code Instant}, a {@code LocalDate}, or
-     *     a record or Kotlin data class of those. Keys have their natural order, except that an enum sorts by its name.
-     *     A record sorts by its first component, then by its second, and so on
+     * @param keyType a string, a number, a boolean, an enum, a {@code UUID}, an {@code Instant}, a {@code LocalDate}, a
+     *     {@code LocalDateTime}, or a record or Kotlin data class of those. Keys have their natural order, except that an
+     *     enum sorts by its name. A record sorts by its first component, then by its second, and so on
      * @param valueType a record, or another class that the service's mapper can write and read as JSON
      * @throws IllegalArgumentException if the name or a type is not allowed
      */

@@ -42,6 +42,11 @@ class TableReader implements ReadTransaction {
         return base;
     }
 
+    /** Scans a range of one table's {@link #rows}. */
+    Iterator<Row> scanRows(Table<?, ?> table, byte[] lowest, byte[] end, boolean isDescending) {
+        return rows().scan(lowest, end, isDescending);
+    }
+
     final void end() {
         isEnded = true;
     }
@@ -62,8 +67,7 @@ class TableReader implements ReadTransaction {
         TableCodec<?, ?> codec =
                 catalog.codecs.get(Objects.requireNonNull(table, "table").name());
         if (codec == null || !codec.table().equals(table)) {
-            throw new IllegalArgumentException("The service does not have this " + table + ". Keep the Table in one"
-                    + " constant, and pass it to Tables.onHeap() or Tables.inRocksDb().");
+            throw Tables.notDeclared(table);
         }
         if (!catalog.checked.contains(table.name()) && !emptyTables.contains(table.name())) {
             checkKeyType(table);

@@ -22,74 +22,131 @@ final class TableScan<K, V> implements Scan<K, V> {
     private final TableReader transaction;
     private final TableCodec<K, V> codec;
 
-    /** Inclusive. */
-    private final byte[] lowest;
+    private final Range ascending;
 
-    /** Exclusive. */
-    private final byte[] end;
+    /** Differs from {@link #ascending} only through {@link #continueAfter}. */
+    private final Range descending;
 
     private final boolean isDescending;
     private final long maxRows;
 
+    /** @param end exclusive */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Range(byte[] lowest, byte[] end) {
+        Range from(byte[] bound) {
+            return Arrays.compareUnsigned(bound, lowest) > 0 ? new Range(bound, end) : this;
+        }
+
+        Range before(byte[] bound) {
+            return Arrays.compareUnsigned(bound, end) < 0 ? new Range(lowest, bound) : this;
+        }
+
+        boolean isEmpty() {
+            return Arrays.compareUnsigned(lowest, end) >= 0;
+        }
+    }
+
     private TableScan(
             TableReader transaction,
             TableCodec<K, V> codec,
-            byte[] lowest,
-            byte[] end,
+            Range ascending,
+            Range descending,
             boolean isDescending,
             long maxRows) {
         this.transaction = transaction;
         this.codec = codec;
-        this.lowest = lowest;
-        this.end = end;
+        this.ascending = ascending;
+        this.descending = descending;
         this.isDescending = isDescending;
         this.maxRows = maxRows;
     }
 
     static <K, V> Scan<K, V> ofAll(TableReader transaction, TableCodec<K, V> codec) {
         byte[] start = codec.table().keys().start();
-        return new TableScan<>(transaction, codec, start, KeyCodec.endOf(start), false, Long.MAX_VALUE);
+        Range all = new Range(start, KeyCodec.endOf(start));
+        return new TableScan<>(transaction, codec, all, all, /* isDescending= */ false, Long.MAX_VALUE);
     }
 
-    private Scan<K, V> within(byte[] otherLowest, byte[] otherEnd) {
-        byte[] newLowest = Arrays.compareUnsigned(otherLowest, lowest) > 0 ? otherLowest : lowest;
-        byte[] newEnd = Arrays.compareUnsigned(otherEnd, end) < 0 ? otherEnd : end;
-        return new TableScan<>(transaction, codec, newLowest, newEnd, isDescending, maxRows);
+    private TableScan<K, V> within(Range ifAscending, Range ifDescending) {
+        return new TableScan<>(transaction, codec, ifAscending, ifDescending, isDescending, maxRows);
+    }
+
+    private TableScan<K, V> startingAt(byte[] bound) {
+        return within(ascending.from(bound), descending.from(bound));
+    }
+
+    private TableScan<K, V> endingAt(byte[] bound) {
+        return within(ascending.before(bound), descending.before(bound));
     }
 
     private KeyCodec<K> keyCodec() {
         return codec.table().keys();
     }
 
+    private byte[] encode(Object first, Object... further) {
+        List<Object> components = new ArrayList<>(Arrays.asList(further));
+        components.add(0, first);
+        return keyCodec().encodeComponents(components);
+    }
+
     @Override
     public Scan<K, V> from(K key) {
-        return within(keyCodec().encode(key), end);
+        return startingAt(keyCodec().encode(key));
+    }
+
+    @Override
+    public Scan<K, V> from(Object first, Object... further) {
+        return startingAt(encode(first, further));
     }
 
     @Override
     public Scan<K, V> after(K key) {
-        return within(KeyCodec.endOf(keyCodec().encode(key)), end);
+        return startingAt(KeyCodec.endOf(keyCodec().encode(key)));
+    }
+
+    @Override
+    public Scan<K, V> after(Object first, Object... further) {
+        return startingAt(KeyCodec.endOf(encode(first, further)));
     }
 
     @Override
     public Scan<K, V> through(K key) {
-        return within(lowest, KeyCodec.endOf(keyCodec().encode(key)));
+        return endingAt(KeyCodec.endOf(keyCodec().encode(key)));
+    }
+
+    @Override
+    public Scan<K, V> through(Object first, Object... further) {
+        return endingAt(KeyCodec.endOf(encode(first, further)));
     }
 
     @Override
     public Scan<K, V> before(K key) {
-        return within(lowest, keyCodec().encode(key));
+        return endingAt(keyCodec().encode(key));
+    }
+
+    @Override
+    public Scan<K, V> before(Object first, Object... further) {
+        return endingAt(encode(first, further));
     }
 
     @Override
     public Scan<K, V> prefix(Object... components) {
         byte[] prefix = keyCodec().encodePrefix(Arrays.asList(components));
-        return within(prefix, KeyCodec.endOf(prefix));
+        return startingAt(prefix).endingAt(KeyCodec.endOf(prefix));
+    }
+
+    @Override
+    public Scan<K, V> continueAfter(Optional<K> last) {
+        if (last.isEmpty()) {
+            return this;
+        }
+        byte[] key = keyCodec().encode(last.get());
+        return within(ascending.from(KeyCodec.endOf(key)), descending.before(key));
     }
 
     @Override
     public Scan<K, V> descending() {
-        return new TableScan<>(transaction, codec, lowest, end, true, maxRows);
+        return new TableScan<>(transaction, codec, ascending, descending, /* isDescending= */ true, maxRows);
     }
 
     @Override
@@ -97,14 +154,15 @@ final class TableScan<K, V> implements Scan<K, V> {
         if (rows < 0) {
             throw new IllegalArgumentException("A scan's limit must be 0 or more, but was " + rows + ".");
         }
-        return new TableScan<>(transaction, codec, lowest, end, isDescending, Math.min(maxRows, rows));
+        return new TableScan<>(transaction, codec, ascending, descending, isDescending, Math.min(maxRows, rows));
     }
 
     private <T> Iterator<T> read(Function<Row, T> decoder) {
         transaction.requireUsable();
-        Iterator<Row> rows = Arrays.compareUnsigned(lowest, end) < 0
-                ? transaction.rows().scan(lowest, end, isDescending)
-                : Collections.emptyIterator();
+        Range range = isDescending ? descending : ascending;
+        Iterator<Row> rows = range.isEmpty()
+                ? Collections.emptyIterator()
+                : transaction.scanRows(codec.table(), range.lowest, range.end, isDescending);
         return new Iterator<>() {
             private long rowsLeft = maxRows;
 
@@ -147,6 +205,15 @@ final class TableScan<K, V> implements Scan<K, V> {
     public Optional<Map.Entry<K, V>> first() {
         Iterator<Map.Entry<K, V>> entries = iterator();
         return entries.hasNext() ? Optional.of(entries.next()) : Optional.empty();
+    }
+
+    @Override
+    public long count() {
+        long count = 0;
+        for (Iterator<Row> rows = read(row -> row); rows.hasNext(); rows.next()) {
+            count++;
+        }
+        return count;
     }
 
     @Override

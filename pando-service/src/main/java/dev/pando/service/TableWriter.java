@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.service.store.Attempt;
+import dev.pando.service.tables.EmptyRange;
 import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
@@ -8,9 +9,13 @@ import dev.pando.service.tables.Tree;
 import dev.pando.service.values.RowJson;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class TableWriter extends TableReader implements Transaction {
     private final Rows base;
     private final Attempt attempt;
+    private final Map<Table<?, ?>, EmptyRange> emptyRanges = new HashMap<>();
 
     /** The last change of each key. */
     private Tree changes = Tree.EMPTY;
@@ -39,6 +45,11 @@ final class TableWriter extends TableReader implements Transaction {
     @Override
     Rows rows() {
         return new Overlay(base, changes);
+    }
+
+    @Override
+    Iterator<Row> scanRows(Table<?, ?> table, byte[] lowest, byte[] end, boolean isDescending) {
+        return emptyRanges.computeIfAbsent(table, first -> new EmptyRange()).scan(rows(), lowest, end, isDescending);
     }
 
     List<Row> changes() {
@@ -65,14 +76,17 @@ final class TableWriter extends TableReader implements Transaction {
     @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
         TableCodec<K, V> codec = open(table);
-        Objects.requireNonNull(value, "A table cannot hold null. To delete a row, call remove().");
         byte[] encodedKey = table.keys().encode(key);
-        byte[] stored = rows().get(encodedKey);
+        write(codec, encodedKey, rows().get(encodedKey), value);
+    }
+
+    private <V> void write(TableCodec<?, V> codec, byte[] key, byte @Nullable [] stored, V value) {
+        Objects.requireNonNull(value, "A table cannot hold null. To delete a row, call remove().");
         byte[] encoded = stored == null || isFullyKnown(codec, stored)
                 ? codec.values().encode(value)
-                : codec.overwrite(encodedKey, stored, value);
+                : codec.overwrite(key, stored, value);
         if (!Arrays.equals(encoded, stored)) {
-            change(encodedKey, stored, encoded);
+            change(key, stored, encoded);
         }
     }
 
@@ -82,18 +96,24 @@ final class TableWriter extends TableReader implements Transaction {
 
     @Override
     public <K, V> V update(Table<K, V> table, K key, UnaryOperator<V> change) {
-        V current = get(table, key)
-                .orElseThrow(() -> new NoSuchElementException("The " + table + " has no row " + key + "."));
-        return replace(table, key, change.apply(current));
+        return updateOr(table, key, change, () -> {
+            throw new NoSuchElementException("The " + table + " has no row " + key + ".");
+        });
     }
 
     @Override
     public <K, V> V update(Table<K, V> table, K key, V initial, UnaryOperator<V> change) {
-        return replace(table, key, change.apply(get(table, key).orElse(initial)));
+        return updateOr(table, key, change, () -> initial);
     }
 
-    private <K, V> V replace(Table<K, V> table, K key, V value) {
-        put(table, key, value);
+    private <K, V> V updateOr(Table<K, V> table, K key, UnaryOperator<V> change, Supplier<V> ifAbsent) {
+        TableCodec<K, V> codec = open(table);
+        byte[] encodedKey = table.keys().encode(key);
+        Tree changesBefore = changes;
+        byte[] stored = rows().get(encodedKey);
+        V value = change.apply(stored == null ? ifAbsent.get() : decode(codec, encodedKey, stored));
+        boolean hasFunctionWritten = !changes.equals(changesBefore);
+        write(codec, encodedKey, hasFunctionWritten ? rows().get(encodedKey) : stored, value);
         return value;
     }
 
@@ -115,6 +135,7 @@ final class TableWriter extends TableReader implements Transaction {
         long bytesBefore = stored == null ? 0 : key.length + stored.length;
         long bytesAfter = value.length == 0 ? 0 : key.length + value.length;
         changes = more;
+        emptyRanges.values().forEach(range -> range.onWrite(key));
         growthBytes += bytesAfter - bytesBefore;
     }
 }

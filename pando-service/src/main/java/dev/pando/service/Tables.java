@@ -107,12 +107,21 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         return HeapRows.open(context.directory(), budget, HeapBudget.REQUEST_KEYS);
     }
 
-    private final class Provider implements StoreProvider<Transaction, ReadTransaction> {
+    static IllegalArgumentException notDeclared(Table<?, ?> table) {
+        return new IllegalArgumentException("The service does not have this " + table + ". Keep the Table in one"
+                + " constant, and pass it to Tables.onHeap() or Tables.inRocksDb().");
+    }
+
+    final class Provider implements StoreProvider<Transaction, ReadTransaction> {
         /** Empty until {@link #withMapper}. */
         private final Map<String, TableCodec<?, ?>> codecs;
 
         Provider(Map<String, TableCodec<?, ?>> codecs) {
             this.codecs = codecs;
+        }
+
+        boolean has(Table<?, ?> table) {
+            return tables.contains(table);
         }
 
         @Override

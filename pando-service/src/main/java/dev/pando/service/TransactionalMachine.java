@@ -158,12 +158,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     @Override
     public Outcome applyEffect(CommandContext context, ByteBuffer encoded) {
         Effect effect = applied.follow(encoded);
-        String outcome = new String(effect.outcome(), UTF_8);
         if (effect.ending() != Effect.Ending.RETURNED) {
             if (effect.name().equals(Effect.MIGRATION)) {
                 store.applyFailedMigration();
             }
-            throw new CommandRejectedException(outcome);
+            throw new CommandRejectedException(new String(effect.outcome(), UTF_8));
         }
         if (effect.changes().length > 0) {
             applyChanges(effect);
@@ -173,7 +172,12 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
             keys.add(key.usedAt(context.timeMs(), effect.outcome()));
         }
         effect.wakes().forEach(wake -> wake.repeatOn(context));
-        return new Outcome.Stored(outcome);
+        return new Outcome.Evaluated(effect.outcome());
+    }
+
+    @Override
+    public byte[] encodeResult(Outcome result) {
+        return ((Outcome.Evaluated) result).json();
     }
 
     private void applyChanges(Effect effect) {

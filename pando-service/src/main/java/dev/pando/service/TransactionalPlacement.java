@@ -20,6 +20,10 @@ record TransactionalPlacement<W, V>(StoreProvider<W, V> provider, Duration timeo
         return new TransactionalPlacement<>(provider.withMapper(mapper), DEFAULT_TIMEOUT);
     }
 
+    boolean hasTable(Table<?, ?> table) {
+        return provider instanceof Tables.Provider tables && tables.has(table);
+    }
+
     @Override
     public RaftOptions register(RaftOptions options, Handlers<W, V> handlers) {
         MachineType<Command<?>, Outcome> declared = handlers.service().type();

@@ -187,29 +187,34 @@ final class RandomTablesTest {
         return new Key(CUSTOMERS.get(random.nextInt(CUSTOMERS.size())), random.nextInt(-40, 40));
     }
 
+    private record Narrowing(Scan<Key, Value> scan, Predicate<Key> isKept) {}
+
     private boolean checkScan(ReadTransaction tx, NavigableMap<Key, Value> expected) {
         Scan<Key, Value> scan = tx.scan(ROWS);
+        boolean isDescending = random.nextBoolean();
         List<Map.Entry<Key, Value>> rows = new ArrayList<>(expected.entrySet());
         for (int left = random.nextInt(3); left > 0; left--) {
             Key bound = randomKey();
-            int kind = random.nextInt(5);
-            scan = List.of(
-                            scan.from(bound),
-                            scan.after(bound),
-                            scan.through(bound),
-                            scan.before(bound),
-                            scan.prefix(bound.customer()))
-                    .get(kind);
-            Predicate<Key> isKept = List.<Predicate<Key>>of(
-                            key -> key.compareTo(bound) >= 0,
-                            key -> key.compareTo(bound) > 0,
-                            key -> key.compareTo(bound) <= 0,
-                            key -> key.compareTo(bound) < 0,
-                            key -> key.customer().equals(bound.customer()))
-                    .get(kind);
-            rows.removeIf(row -> !isKept.test(row.getKey()));
+            String customer = bound.customer();
+            List<Narrowing> narrowings = List.of(
+                    new Narrowing(scan.from(bound), key -> key.compareTo(bound) >= 0),
+                    new Narrowing(scan.after(bound), key -> key.compareTo(bound) > 0),
+                    new Narrowing(scan.through(bound), key -> key.compareTo(bound) <= 0),
+                    new Narrowing(scan.before(customer, bound.number()), key -> key.compareTo(bound) < 0),
+                    new Narrowing(scan.before(bound), key -> key.compareTo(bound) < 0),
+                    new Narrowing(scan.from(customer), key -> key.customer().compareTo(customer) >= 0),
+                    new Narrowing(scan.after(customer), key -> key.customer().compareTo(customer) > 0),
+                    new Narrowing(scan.through(customer), key -> key.customer().compareTo(customer) <= 0),
+                    new Narrowing(scan.prefix(customer), key -> key.customer().equals(customer)),
+                    new Narrowing(scan.continueAfter(Optional.empty()), key -> true),
+                    new Narrowing(
+                            scan.continueAfter(Optional.of(bound)),
+                            key -> isDescending ? key.compareTo(bound) < 0 : key.compareTo(bound) > 0));
+            Narrowing chosen = narrowings.get(random.nextInt(narrowings.size()));
+            scan = chosen.scan;
+            rows.removeIf(row -> !chosen.isKept.test(row.getKey()));
         }
-        if (random.nextBoolean()) {
+        if (isDescending) {
             scan = scan.descending();
             Collections.reverse(rows);
         }
@@ -217,6 +222,7 @@ final class RandomTablesTest {
         assertThat(scan.limit(limit).stream().toList())
                 .isEqualTo(rows.stream().limit(limit).toList());
         assertThat(scan.first()).isEqualTo(rows.stream().findFirst());
+        assertThat(scan.count()).isEqualTo(rows.size());
         return true;
     }
 }

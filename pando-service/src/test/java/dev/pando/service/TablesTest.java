@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -13,6 +14,7 @@ import dev.pando.service.tables.HeapRows;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.RowStore;
 import dev.pando.service.tables.Rows;
+import dev.pando.service.tables.Tree;
 import dev.pando.service.values.JsonType;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,11 +29,14 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of tables that do not depend on where the rows are, and the budget of the heap. */
 final class TablesTest {
@@ -102,6 +107,52 @@ final class TablesTest {
 
         assertThat(HexFormat.of().formatHex(changes))
                 .isEqualTo("10" + "0900" + "6e6f74657300736200" + "0903" + "6e6f74657300736300" + "227622");
+    }
+
+    @Test
+    void updateWhoseFunctionWritesItsRowCountsThatRowOnce() throws Exception {
+        tables.run(tx -> tx.update(NOTES, "a", "", note -> {
+            tx.put(NOTES, "a", TEXT_OF_100_BYTE_ROW.repeat(2));
+            return TEXT_OF_100_BYTE_ROW;
+        }));
+
+        assertThat(notes()).isEqualTo(Map.of("a", TEXT_OF_100_BYTE_ROW));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void loopThatRemovesTheFirstRowDoesNotRevisitRemovedOnes(boolean isDescending) {
+        int rowCount = 200;
+        Tree stored = Tree.EMPTY;
+        for (int key = 0; key < rowCount; key++) {
+            stored = stored.put(JOBS.keys().encode(key), "{}".getBytes(UTF_8));
+        }
+        CountingRows rows = new CountingRows(stored, new AtomicInteger());
+        var codecs = TableCodec.byName(List.of(JOBS), JsonType.newMapper());
+        Transaction tx = new TableWriter(new TableReader.Catalog(codecs, new HashSet<>()), rows, tables);
+        Scan<Integer, Job> scan = isDescending ? tx.scan(JOBS).descending() : tx.scan(JOBS);
+
+        for (int i = 0; i < rowCount; i++) {
+            tx.remove(JOBS, scan.first().orElseThrow().getKey());
+        }
+
+        assertThat(scan.first()).isEmpty();
+        assertThat(rows.scanned).hasValueLessThan(5 * rowCount);
+    }
+
+    private record CountingRows(Rows base, AtomicInteger scanned) implements Rows {
+        @Override
+        public byte[] get(byte[] key) {
+            return base.get(key);
+        }
+
+        @Override
+        public Iterator<Row> scan(byte[] from, byte[] to, boolean isDescending) {
+            Iterable<Row> rows = () -> base.scan(from, to, isDescending);
+            return StreamSupport.stream(rows.spliterator(), false)
+                    .peek(row -> scanned.incrementAndGet())
+                    .iterator();
+        }
     }
 
     @Test

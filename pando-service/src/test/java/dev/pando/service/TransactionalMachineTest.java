@@ -1,17 +1,16 @@
 package dev.pando.service;
 
+import static dev.pando.service.TestLeader.MAX_EFFECT_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.NotDoneException;
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
-import dev.pando.internal.service.Evaluation;
 import dev.pando.service.Counters.Declined;
 import dev.pando.service.Counters.Run;
 import dev.pando.service.keys.KeyLimits;
@@ -23,22 +22,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Evaluates and applies exact batches, with a leader whose time and term the test sets. */
 final class TransactionalMachineTest {
-    private static final int MAX_EFFECT_BYTES = 1_000;
-
     private final Counters app = new Counters();
-    private final Leader leader = new Leader();
+    private final TestLeader leader = new TestLeader();
     private final List<EffectStore.Update<Map<String, Long>>> migrations = new ArrayList<>();
     private final MapStore store = new MapStore.Declared(migrations).empty();
 
@@ -64,7 +57,7 @@ final class TransactionalMachineTest {
     /** Returns the result or the error as text, or an empty string for a migration or a deadline. */
     private String apply(byte[] effect) {
         try {
-            String json = ((Outcome.Stored) machine.applyEffect(leader, ByteBuffer.wrap(effect))).json();
+            String json = new String(machine.encodeResult(machine.applyEffect(leader, ByteBuffer.wrap(effect))), UTF_8);
             return json.isEmpty()
                     ? ""
                     : Counters.SERVICE
@@ -133,13 +126,6 @@ final class TransactionalMachineTest {
 
         assertThat(outcomes).hasSize(3).allMatch(outcome -> outcome.contains("maxEntryBytes"));
         assertThat(store.counters()).isEmpty();
-    }
-
-    @Test
-    void resultCountsWithTheSizeInWhichAClientReceivesIt() {
-        String quotes = "\"".repeat(MAX_EFFECT_BYTES / 3);
-
-        assertThat(run(app.command((counters, context) -> quotes)).get(0)).contains("maxEntryBytes");
     }
 
     @Test
@@ -351,77 +337,5 @@ final class TransactionalMachineTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> Bank.Place.HEAP.handlers().handlerTimeout(Duration.ofSeconds(1)))
                 .withMessageContaining("Service.transactional");
-    }
-
-    private static final class Leader implements Evaluation, CommandContext {
-        final List<byte[]> effects = new ArrayList<>();
-        final List<Throwable> logged = new ArrayList<>();
-        final List<String> woken = new ArrayList<>();
-        final Set<Failure.Kind> failures = new HashSet<>();
-        long term = 1;
-        long timeMs;
-        long dateMs = 7;
-        int agreedVersion;
-        boolean isCancelled;
-
-        @Override
-        public Basis basis() {
-            return new Basis(term, timeMs, 0, agreedVersion, MAX_EFFECT_BYTES);
-        }
-
-        @Override
-        public long dateMs() {
-            return dateMs;
-        }
-
-        @Override
-        public long index() {
-            return 1;
-        }
-
-        @Override
-        public long timeMs() {
-            return timeMs;
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return new SplittableRandom(1);
-        }
-
-        @Override
-        public void wake(String key) {
-            woken.add(key);
-        }
-
-        @Override
-        public void startCall(long timeoutNanos) {
-            isCancelled = false;
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return isCancelled;
-        }
-
-        @Override
-        public void addEffect(byte[] effect) {
-            effects.add(effect);
-        }
-
-        @Override
-        public void logError(String summary, Throwable cause) {
-            logged.add(cause);
-        }
-
-        @Override
-        public void reportFailure(Failure.Kind kind, String summary, Throwable cause) {
-            failures.add(kind);
-        }
-
-        @Override
-        public void clearFailure(Failure.Kind kind) {
-            failures.remove(kind);
-        }
     }
 }

@@ -210,11 +210,12 @@ class KotlinTablesTest {
     }
 
     @Test
-    fun oldReleaseKeepsAnAddedPropertyWhenItChangesTheCase() {
+    fun oldReleaseCannotChangeACaseThatHasAnAddedProperty() {
         inRelease(payments) { tx -> tx.put(payments, 1, Payment.Paid(100, fee = 3)) }
 
-        inRelease(oldPayments) { tx -> tx.put(oldPayments, 1, OldPayment.Refunded(100)) }
+        assertThatThrownBy { inRelease(oldPayments) { tx -> tx.put(oldPayments, 1, OldPayment.Refunded(100)) } }
+            .hasMessageContaining("another case of a sealed type")
 
-        assertThat(inRelease(payments) { tx -> tx.get(payments, 1) }).hasValue(Payment.Refunded(100, fee = 3))
+        assertThat(inRelease(payments) { tx -> tx.get(payments, 1) }).hasValue(Payment.Paid(100, fee = 3))
     }
 }

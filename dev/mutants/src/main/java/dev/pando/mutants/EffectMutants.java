@@ -37,10 +37,6 @@ final class EffectMutants {
                     "A large result makes an effect exceed its entry.",
                     SERVICE.edit("effects/HandlerRun", " + outcome.length + ", " + ")),
             Mutant.of(
-                    "transaction-result-is-too-large-to-send",
-                    "A command takes effect, but its client cannot receive the result.",
-                    SERVICE.edit("effects/HandlerRun", "escapeBytes++;", "")),
-            Mutant.of(
                     "transaction-outlasts-its-timeout",
                     "A handler that has timed out still takes effect.",
                     SERVICE.edit("effects/HandlerRun", "else if (batch.isCancelled())", "else if (false)")),
@@ -51,7 +47,7 @@ final class EffectMutants {
             Mutant.of(
                     "transaction-failed-deadline-has-no-back-off",
                     "A failing deadline runs before each command.",
-                    SERVICE.edit("DeadlineEvaluator", "if (nowMs < retryAtMs) {", "if (false) {")),
+                    SERVICE.edit("DeadlineEvaluator", "if (failedRow == null && nowMs < retryAtMs) {", "if (false) {")),
             Mutant.of(
                             "transaction-version-precedes-its-migration",
                             "The previous release cannot start after a failed migration.",

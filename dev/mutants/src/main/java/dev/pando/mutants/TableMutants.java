@@ -30,6 +30,10 @@ final class TableMutants {
                     "After a change of the key's type, a table seems empty.",
                     SERVICE.edit("TableReader", "checkKeyType(table);", "")),
             Mutant.of(
+                    "tables-scan-misses-an-own-write",
+                    "A scan passes over a range into which its handler has written since the last scan.",
+                    SERVICE.edit("tables/EmptyRange", "if (contains(key)) {", "if (false) {")),
+            Mutant.of(
                     "tables-budget-blocks-deletions",
                     "Beyond its budget, a service cannot remove rows.",
                     SERVICE.edit("TableStore", "if (finished.growthBytes() > 0) {", "if (true) {")),
@@ -46,7 +50,15 @@ final class TableMutants {
                     "A member that returns from RocksDB to the heap starts with empty tables.",
                     SERVICE.edit("tables/HeapRows", "requireEmpty(directory);", "")),
             Mutant.of(
+                    "tables-failing-row-delays-later-rows",
+                    "One row whose handler throws keeps all later deadlines from being handled.",
+                    SERVICE.edit("DeadlineEvaluator", "failedRow = row;", "")),
+            Mutant.of(
+                    "tables-failed-row-is-never-retried",
+                    "A leader passes over a failed row until its leadership ends.",
+                    SERVICE.edit("DeadlineEvaluator", "if (failedRow == null || dueMs <= nowMs) {", "if (true) {")),
+            Mutant.of(
                     "tables-instant-is-handled-early",
                     "A deadline's handler receives a time before its deadline.",
-                    SERVICE.edit("Handlers", "deadline.plusMillis(1).minusNanos(1)", "deadline")));
+                    SERVICE.edit("Deadlines", "deadline.plusMillis(1).minusNanos(1)", "deadline")));
 }

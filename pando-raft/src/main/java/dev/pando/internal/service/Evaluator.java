@@ -40,6 +40,9 @@ public interface Evaluator<R> {
     /** Like {@link dev.pando.StateMachine#apply}, for an effect. */
     R applyEffect(CommandContext context, ByteBuffer effect);
 
+    /** Returns the bytes that the result codec decodes as a result of {@link #applyEffect}. */
+    byte[] encodeResult(R result);
+
     /** Returns the highest version that needs no further migration. Called by any thread. */
     int readyVersion();
 

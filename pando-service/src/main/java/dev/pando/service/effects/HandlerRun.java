@@ -32,10 +32,6 @@ public final class HandlerRun implements CommandContext, Attempt {
 
     private byte[] outcome = Effect.NOTHING;
     private long wakeBytes;
-
-    /** A client receives the outcome inside a JSON string, which needs so many further bytes. */
-    private long escapeBytes;
-
     private @Nullable CommandRejectedException exceededLimit;
 
     /** Starts the timeout. */
@@ -51,12 +47,6 @@ public final class HandlerRun implements CommandContext, Attempt {
     /** Sets the JSON of the result or declared error, which counts towards the size limit. */
     public void setOutcome(byte[] json) {
         outcome = json;
-        escapeBytes = 0;
-        for (byte unit : json) {
-            if (unit == '"' || unit == '\\') {
-                escapeBytes++;
-            }
-        }
     }
 
     /** Drops what a handler has left before it threw. */
@@ -99,7 +89,7 @@ public final class HandlerRun implements CommandContext, Attempt {
         if (exceededLimit != null) {
             return exceededLimit;
         }
-        long bytes = Effect.MAX_OVERHEAD_BYTES + outcome.length + escapeBytes + wakeBytes + changeBytes;
+        long bytes = Effect.MAX_OVERHEAD_BYTES + outcome.length + wakeBytes + changeBytes;
         int maxBytes = batch.basis().maxEffectBytes();
         if (bytes > maxBytes) {
             exceededLimit = new CommandRejectedException("Its changes and result take at least " + bytes

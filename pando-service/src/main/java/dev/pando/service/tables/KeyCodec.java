@@ -3,6 +3,7 @@ package dev.pando.service.tables;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +47,15 @@ public final class KeyCodec<K> {
         return out.toArray();
     }
 
-    /** Returns the prefix of the keys that start with some components, or with a text if the keys are strings. */
+    /** Like {@link #encodeComponents}, but if the keys are strings, returns the prefix of those that start with a text. */
     public byte[] encodePrefix(List<Object> leading) {
+        byte[] prefix = encodeComponents(leading);
+        boolean endsWithText = declared == String.class && !leading.isEmpty();
+        return endsWithText ? Arrays.copyOf(prefix, prefix.length - 1) : prefix;
+    }
+
+    /** Returns the prefix of the keys that start with some components. */
+    public byte[] encodeComponents(List<Object> leading) {
         List<KeyType> components = type instanceof KeyType.Composite composite ? composite.components() : List.of(type);
         if (leading.size() > components.size()) {
             throw new IllegalArgumentException("The prefix has " + leading.size() + " components, but a key of table '"
@@ -57,8 +65,16 @@ public final class KeyCodec<K> {
         for (int i = 0; i < leading.size(); i++) {
             write(components.get(i), leading.get(i), out, "prefix");
         }
-        byte[] prefix = out.toArray();
-        return declared == String.class ? Arrays.copyOf(prefix, prefix.length - 1) : prefix; // without the text's end
+        return out.toArray();
+    }
+
+    public boolean startsWithInstant() {
+        return parts.get(0) == KeyPart.INSTANT;
+    }
+
+    public Instant firstInstantOf(byte[] key) {
+        checkParts(key);
+        return (Instant) KeyPart.INSTANT.read(ByteBuffer.wrap(key).position(start.length));
     }
 
     private void write(KeyType component, @Nullable Object value, KeyBuffer out, String what) {

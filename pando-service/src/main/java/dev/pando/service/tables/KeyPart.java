@@ -5,6 +5,8 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.UUID;
 
 /**
@@ -165,6 +167,18 @@ enum KeyPart {
         Object readBody(ByteBuffer in) {
             long seconds = readLong(in);
             return Instant.ofEpochSecond(seconds, in.getInt() ^ Integer.MIN_VALUE);
+        }
+    },
+
+    DATE_AND_TIME('l') {
+        @Override
+        void writeBody(Object value, KeyBuffer out) {
+            INSTANT.writeBody(((LocalDateTime) value).toInstant(ZoneOffset.UTC), out);
+        }
+
+        @Override
+        Object readBody(ByteBuffer in) {
+            return LocalDateTime.ofInstant((Instant) INSTANT.readBody(in), ZoneOffset.UTC);
         }
     },
 

@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +47,7 @@ sealed interface KeyType {
         List<Method> accessors = Composite.accessorsOf(type);
         if (accessors.isEmpty() || enclosing.contains(type)) {
             throw new IllegalArgumentException("A key cannot hold a " + type.getTypeName() + ". Use a String, a number,"
-                    + " a boolean, an enum, a UUID, an Instant, a LocalDate, or a record of those.");
+                    + " a boolean, an enum, a UUID, an Instant, a LocalDate, a LocalDateTime, or a record of those.");
         }
         Set<Class<?>> path = new HashSet<>(enclosing);
         path.add(type);
@@ -76,6 +77,7 @@ sealed interface KeyType {
                 Map.entry(Boolean.class, KeyPart.BOOLEAN),
                 Map.entry(UUID.class, KeyPart.ID),
                 Map.entry(Instant.class, KeyPart.INSTANT),
+                Map.entry(LocalDateTime.class, KeyPart.DATE_AND_TIME),
                 Map.entry(LocalDate.class, KeyPart.DATE));
 
         private static final Map<Class<?>, UnaryOperator<Object>> NARROWINGS = Map.of(

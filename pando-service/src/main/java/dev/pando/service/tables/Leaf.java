@@ -17,6 +17,8 @@ final class Leaf implements Node {
     /** Each change copies a leaf, and each search reads through it, so leaves are small. */
     private static final int FULL_BYTES = 1024;
 
+    private static final int FULL_ROWS = 20;
+
     private final byte[] bytes;
     private final int prefixBytes;
     private final int rowCount;
@@ -119,13 +121,26 @@ final class Leaf implements Node {
     private Cursor seek(byte[] key) {
         Cursor row = new Cursor(bytes, prefixBytes);
         for (; row.exists(); row.next()) {
-            int order = Arrays.compareUnsigned(bytes, row.keyStart, row.valueStart, key, prefixBytes, key.length);
+            int order = compare(row, key);
             if (order >= 0) {
                 row.isMatch = order == 0;
                 break;
             }
         }
         return row;
+    }
+
+    /** Most keys differ in their first bytes after the prefix, where this loop is faster than {@link Arrays}. */
+    private int compare(Cursor row, byte[] key) {
+        int rowBytes = row.valueStart - row.keyStart;
+        int keyBytes = key.length - prefixBytes;
+        for (int i = 0; i < Math.min(rowBytes, keyBytes); i++) {
+            int order = Byte.compareUnsigned(bytes[row.keyStart + i], key[prefixBytes + i]);
+            if (order != 0) {
+                return order;
+            }
+        }
+        return rowBytes - keyBytes;
     }
 
     private @Nullable Cursor find(byte[] key) {
@@ -195,7 +210,7 @@ final class Leaf implements Node {
 
     @Override
     public boolean isOverfull() {
-        return rowCount > 1 && bytes.length - prefixBytes > FULL_BYTES;
+        return rowCount > FULL_ROWS || (rowCount > 1 && bytes.length - prefixBytes > FULL_BYTES);
     }
 
     @Override
@@ -216,7 +231,7 @@ final class Leaf implements Node {
     @Override
     public @Nullable Node mergeIfSmall(byte[] separator, Node right) {
         Leaf next = (Leaf) right;
-        if (bytes.length + next.bytes.length > FULL_BYTES * 3 / 4) {
+        if (rowCount + next.rowCount > FULL_ROWS * 3 / 4 || bytes.length + next.bytes.length > FULL_BYTES * 3 / 4) {
             return null;
         }
         List<Row> rows = rows();

@@ -166,6 +166,11 @@ public final class JsonType {
         }
     }
 
+    /** Returns whether values consist only of scalars in records, which decode whenever they encode. */
+    public boolean isImmutable() {
+        return isImmutable;
+    }
+
     /** Returns the JSON of a value that could change later, or null if the value can be shared as it is. */
     public byte @Nullable [] freeze(@Nullable Object value) {
         return isImmutable ? null : encode(value);

@@ -120,7 +120,7 @@ final class UnknownFields {
                 JsonNode twin = lastMatched.get(known.get(position));
                 boolean mayRemain = hasNewElement || (twin != null && !twin.equals(stored.get(position)));
                 if (mayRemain && count(stored.get(position), known.get(position)) > 0) {
-                    throw cannotKeep("they are in an element of a list, which the handler may have changed");
+                    throw cannotKeep("at least one is in an element of a list, which the handler may have changed");
                 }
             }
         }

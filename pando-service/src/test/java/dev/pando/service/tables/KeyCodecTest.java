@@ -9,6 +9,7 @@ import java.math.BigInteger;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -94,6 +95,10 @@ final class KeyCodecTest {
     @Test
     void otherScalarsKeepTheirNaturalOrder() {
         checkOrder(String.class, this::randomText, List.of(""));
+        checkOrder(
+                LocalDateTime.class,
+                () -> LocalDateTime.of(1970, 1, 1, 0, 0).plusNanos(randomLong()),
+                List.of(LocalDateTime.MIN, LocalDateTime.MAX));
         checkOrder(Boolean.class, random::nextBoolean, List.of());
         checkOrder(UUID.class, () -> new UUID(random.nextInt(-2, 2), random.nextLong()), List.of());
         checkOrder(

@@ -96,8 +96,8 @@ final class TreeTest {
 
     @Test
     void removalsMergeSmallLeaves() {
-        Node node = Branch.of(leafOf(101).split());
-        for (int key = 0; key < 100; key++) {
+        Node node = Branch.of(leafOf(21).split());
+        for (int key = 0; key < 20; key++) {
             node = key % 10 == 0 ? node : node.remove(new byte[] {(byte) key});
         }
         assertThat(((Branch) node).children).hasSize(1);

@@ -23,7 +23,7 @@ final class Ledger {
     enum Place {
         MEMORY,
         SQLITE,
-        /** These have no migrations, and their deadlines are instants. */
+        /** These have no migrations. */
         TABLES;
 
         List<Release> releases() {

@@ -22,6 +22,7 @@ import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.io.IOException;
+import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -65,28 +66,37 @@ final class LedgerHandlers {
     Handlers<?, ?> on(Place place) {
         EffectStore.Update<Lines> migration = release.hasMigration() ? this::migrate : null;
         return switch (place) {
-            case MEMORY -> inReplicatedTime(new MemoryStore.Provider(machine, migration), lines -> lines);
-            case SQLITE -> inReplicatedTime(SqlLines.provider(world, migration), SqlLines::new);
+            case MEMORY -> inMemory(new MemoryStore.Provider(machine, migration));
+            case SQLITE -> onSqlite(SqlLines.provider(world, migration));
             case TABLES -> onTables();
         };
     }
 
-    private <S> Handlers<S, S> inReplicatedTime(StoreProvider<S, S> provider, Function<S, Lines> lines) {
-        TransactionalStore<S, S> store = () -> provider;
-        return withoutDeadlines(store, lines, CommandContext::timeMs)
+    private Handlers<?, ?> inMemory(StoreProvider<Lines, Lines> provider) {
+        TransactionalStore<Lines, Lines> store = () -> provider;
+        return withoutDeadlines(store, (Lines lines) -> lines, CommandContext::timeMs)
                 .onDeadline(
-                        state -> dueMs(lines.apply(state)).orElse(StateMachine.NO_DEADLINE),
-                        (state, context) -> expire(lines.apply(state), context.timeMs()));
+                        lines -> dueMs(lines).orElse(StateMachine.NO_DEADLINE),
+                        (lines, context) -> expire(lines, context.timeMs()));
+    }
+
+    private Handlers<?, ?> onSqlite(StoreProvider<Connection, Connection> provider) {
+        TransactionalStore<Connection, Connection> store = () -> provider;
+        return withoutDeadlines(store, SqlLines::new, context -> dateMs())
+                .onDue(
+                        db -> dueMs(new SqlLines(db)).map(Instant::ofEpochMilli),
+                        (db, now) -> expire(new SqlLines(db), now.toEpochMilli()));
     }
 
     private Handlers<?, ?> onTables() {
         boolean isFirst = release == Release.FIRST;
         Function<ReadTransaction, Lines> lines = tx -> new TableLines(tx, isFirst, problem -> check(false, problem));
-        return withoutDeadlines(TableLines.declared(isFirst), lines, context -> machine.date()
-                        .toEpochMilli())
-                .onDue(
-                        tx -> dueMs(lines.apply(tx)).map(Instant::ofEpochMilli),
-                        (tx, now) -> expire(lines.apply(tx), now.toEpochMilli()));
+        return withoutDeadlines(TableLines.declared(isFirst), lines, context -> dateMs())
+                .onDue(TableLines.DUE, (tx, row) -> expire(lines.apply(tx), dateMs()));
+    }
+
+    private long dateMs() {
+        return machine.date().toEpochMilli();
     }
 
     /** @param clock returns the time from which a new deadline counts */

@@ -4,6 +4,7 @@ import dev.pando.service.ReadTransaction;
 import dev.pando.service.Table;
 import dev.pando.service.Tables;
 import dev.pando.service.Transaction;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,8 @@ import java.util.function.Consumer;
  * @param onProblem receives what is wrong
  */
 record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> onProblem) implements Lines {
+    static final Table<Instant, Boolean> DUE = Table.of("due", Instant.class, Boolean.class);
+
     private static final Table<Long, Line> LINES = Table.of("lines", Long.class, Line.class);
     private static final Table<Boolean, String> PADDING = Table.of("padding", Boolean.class, String.class);
     private static final Table<Boolean, Head> HEAD = Table.of("head", Boolean.class, Head.class);
@@ -27,7 +30,7 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
     record LaterHead(long position, Optional<Long> lastOfLaterRelease) {}
 
     static Tables declared(boolean isFirstRelease) {
-        return Tables.onHeap(LINES, PADDING, isFirstRelease ? HEAD : LATER_HEAD);
+        return Tables.onHeap(LINES, DUE, PADDING, isFirstRelease ? HEAD : LATER_HEAD);
     }
 
     @Override
@@ -48,6 +51,9 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
         } else {
             checkAddedField();
             writer.put(LATER_HEAD, true, new LaterHead(line.position(), Optional.of(line.position())));
+        }
+        if (line.dueMs() != 0) {
+            writer.put(DUE, Instant.ofEpochMilli(line.dueMs()), true);
         }
         writer.put(LINES, line.position(), line);
         writer.put(PADDING, true, "x".repeat(paddingBytes));

@@ -254,6 +254,11 @@ final class Replicas<C, R> {
         }
 
         @Override
+        public byte[] encodeResult(byte[] result) {
+            return result;
+        }
+
+        @Override
         public byte[] applyEffect(CommandContext context, ByteBuffer payload) {
             index = context.index();
             if (index <= lastIndex) {

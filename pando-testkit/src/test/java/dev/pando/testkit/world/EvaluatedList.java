@@ -131,6 +131,11 @@ public final class EvaluatedList {
         }
 
         @Override
+        public byte[] encodeResult(String result) {
+            return result.getBytes(UTF_8);
+        }
+
+        @Override
         public String applyEffect(CommandContext context, ByteBuffer effect) {
             onApply.run();
             String[] parts = UTF_8.decode(effect).toString().split(":", 2);

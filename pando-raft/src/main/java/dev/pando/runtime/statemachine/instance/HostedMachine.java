@@ -380,6 +380,10 @@ public final class HostedMachine<C, R> {
             checksums.addRejection(index);
             return outcome.encode(type.results());
         }
+        if (evaluator != null) {
+            checksums.addRejection(index); // the result comes from the log, so there is nothing to compare either
+            return outcome.encodeWith(evaluator.encodeResult(value));
+        }
         calls.enter(type.name(), MachineCall.ENCODE_RESULT);
         try {
             EncodedResult result = format.encode(value);

@@ -1,0 +1,57 @@
+package dev.pando.service;
+
+import dev.pando.CommandContext;
+import dev.pando.StateMachine;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The application's code for a service's deadlines. Immutable. */
+interface Deadlines<W, V> {
+    /**
+     * One deadline.
+     *
+     * @param row the encoded key of the deadline's row; null if the application has computed the deadline
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Due(long timeMs, byte @Nullable [] row) {
+        static final Due NEVER = new Due(StateMachine.NO_DEADLINE, null);
+    }
+
+    /** Returns whether times count from the epoch. Otherwise they are in replicated time. */
+    boolean areDates();
+
+    /** @param afterRow a row that has failed, and after which to continue; null to find the earliest deadline */
+    Due next(V state, byte @Nullable [] afterRow) throws Exception;
+
+    void handle(W state, Due due, long nowMs, CommandContext context) throws Exception;
+
+    /** Rounds up, so that a handler never runs before its deadline. */
+    static long epochMsOf(Instant deadline) {
+        if (deadline.isBefore(Instant.EPOCH)) {
+            return 0;
+        }
+        if (deadline.isAfter(Instant.ofEpochMilli(StateMachine.NO_DEADLINE))) {
+            return StateMachine.NO_DEADLINE;
+        }
+        return deadline.plusMillis(1).minusNanos(1).toEpochMilli();
+    }
+
+    /**
+     * Deadlines that only the application can tell apart, so one that fails delays all later ones.
+     *
+     * @param handler receives the current time
+     */
+    record Computed<W, V>(Store.Work<V, Long> nextMs, Handlers.VoidContextHandler<W, Long> handler, boolean areDates)
+            implements Deadlines<W, V> {
+        @Override
+        public Due next(V state, byte @Nullable [] afterRow) throws Exception {
+            return new Due(Objects.requireNonNullElse(nextMs.run(state), StateMachine.NO_DEADLINE), null);
+        }
+
+        @Override
+        public void handle(W state, Due due, long nowMs, CommandContext context) throws Exception {
+            handler.handle(state, nowMs, context);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.pando.service;
+
+import dev.pando.CommandContext;
+import dev.pando.Status.Failure;
+import dev.pando.internal.service.Evaluation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/** A leader for one {@link TransactionalMachine}, whose times and term the test sets. */
+final class TestLeader implements Evaluation, CommandContext {
+    static final int MAX_EFFECT_BYTES = 1_000;
+
+    final List<byte[]> effects = new ArrayList<>();
+    final List<Throwable> logged = new ArrayList<>();
+    final List<String> woken = new ArrayList<>();
+    final Set<Failure.Kind> failures = new HashSet<>();
+    long term = 1;
+    long timeMs;
+    long dateMs = 7;
+    int agreedVersion;
+    boolean isCancelled;
+
+    @Override
+    public Basis basis() {
+        return new Basis(term, timeMs, 0, agreedVersion, MAX_EFFECT_BYTES);
+    }
+
+    @Override
+    public long dateMs() {
+        return dateMs;
+    }
+
+    @Override
+    public long index() {
+        return 1;
+    }
+
+    @Override
+    public long timeMs() {
+        return timeMs;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return new SplittableRandom(1);
+    }
+
+    @Override
+    public void wake(String key) {
+        woken.add(key);
+    }
+
+    @Override
+    public void startCall(long timeoutNanos) {
+        isCancelled = false;
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isCancelled;
+    }
+
+    @Override
+    public void addEffect(byte[] effect) {
+        effects.add(effect);
+    }
+
+    @Override
+    public void logError(String summary, Throwable cause) {
+        logged.add(cause);
+    }
+
+    @Override
+    public void reportFailure(Failure.Kind kind, String summary, Throwable cause) {
+        failures.add(kind);
+    }
+
+    @Override
+    public void clearFailure(Failure.Kind kind) {
+        failures.remove(kind);
+    }
+}
