@@ -36,6 +36,7 @@ final class EvaluationQueue {
     private final EvaluatedMachines machines;
     private final EffectSource source;
     private final SessionLines lines;
+    private final ReturningCallers returning;
 
     /** The log has no effect after this index. */
     private long lastEffectIndex;
@@ -70,6 +71,7 @@ final class EvaluationQueue {
         this.machines = machines;
         this.source = source;
         this.lines = new SessionLines(node.budgets().backlog());
+        this.returning = new ReturningCallers(node.loop());
     }
 
     /** Called once the node has applied all entries of earlier leaders. The state machines may still lag. */
@@ -85,6 +87,7 @@ final class EvaluationQueue {
         }
         batch = null;
         lines.clear();
+        returning.clear();
         machines.makeAllDue();
         source.leaderChanged();
     }
@@ -118,6 +121,7 @@ final class EvaluationQueue {
             request.reject(AppendAdmission.rejection(append, AppendAdmission.OVERLOADED, next));
         } else {
             lines.add(request);
+            returning.arrived(append.payloads().size());
             if (batch == null) {
                 startBatch();
             }
@@ -143,16 +147,19 @@ final class EvaluationQueue {
         batch = next;
         isEvaluated = false;
         if (source.appliedIndex() >= next.afterIndex) {
-            node.executeUnlessStopped(() -> evaluate(next));
+            node.executeUnlessStopped(() -> awaitCallers(next));
         } else {
-            source.whenApplied(next.afterIndex, () -> evaluate(next));
+            source.whenApplied(next.afterIndex, () -> awaitCallers(next));
+        }
+    }
+
+    private void awaitCallers(EvaluationBatch next) {
+        if (!next.isCancelled()) {
+            returning.await(() -> evaluate(next));
         }
     }
 
     private void evaluate(EvaluationBatch next) {
-        if (next.isCancelled()) {
-            return;
-        }
         if (admission.isAccepting()) {
             fill(next);
         }
@@ -227,6 +234,7 @@ final class EvaluationQueue {
         evaluated.dueMs.forEach((machine, dueMs) ->
                 machines.evaluated(machine, Objects.requireNonNull(evaluated.machines.get(machine)), dueMs));
         isEvaluated = true;
+        returning.batchAppended(evaluated.results.size());
         advance();
     }
 
