@@ -6,6 +6,8 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -25,6 +27,9 @@ public final class TablesFile {
 
     private static final int FORMAT = 1;
     private static final int BUFFER_BYTES = 1 << 16;
+
+    /** One fsync of the whole file would delay those of the Raft log. */
+    private static final int BYTES_PER_SYNC = 4 << 20;
 
     /** Bounds what RocksDB buffers on the heap while it loads the file. */
     private static final int BATCH_BYTES = 1 << 20;
@@ -46,16 +51,17 @@ public final class TablesFile {
     /** Writes the file into a directory, and returns its path. */
     static Path write(Path directory, Tree rows, Tree records) throws IOException {
         Path file = directory.resolve(NAME);
-        try (DataOutputStream out =
-                new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES))) {
+        try (FileOutputStream target = new FileOutputStream(file.toFile());
+                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES))) {
             out.writeByte(FORMAT);
-            writeSection(rows, out);
-            writeSection(records, out);
+            writeSection(rows, out, target.getFD());
+            writeSection(records, out, target.getFD());
         }
         return file;
     }
 
-    private static void writeSection(Tree tree, DataOutputStream out) throws IOException {
+    private static void writeSection(Tree tree, DataOutputStream out, FileDescriptor file) throws IOException {
+        long unsyncedBytes = 0;
         for (Row row : tree.rows()) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("The checkpoint was interrupted.");
@@ -64,6 +70,11 @@ public final class TablesFile {
             out.write(row.key());
             out.writeInt(row.value().length);
             out.write(row.value());
+            unsyncedBytes += row.bytes();
+            if (unsyncedBytes >= BYTES_PER_SYNC) {
+                file.sync();
+                unsyncedBytes = 0;
+            }
         }
         out.writeInt(0);
     }
