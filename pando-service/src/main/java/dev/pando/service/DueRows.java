@@ -37,6 +37,10 @@ record DueRows<W, V, K, T>(Table<K, T> table, Handlers.VoidContextHandler<W, Map
         K key = table.keys().decode(Objects.requireNonNull(due.row()));
         T value = transaction.get(table, key).orElseThrow();
         transaction.remove(table, key);
-        handler.handle(state, Map.entry(key, value), context);
+        try {
+            handler.handle(state, Map.entry(key, value), context);
+        } catch (Exception e) {
+            throw new IllegalStateException("The handler of row " + key + " of " + table + " threw " + e, e);
+        }
     }
 }

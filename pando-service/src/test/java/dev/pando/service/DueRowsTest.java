@@ -99,6 +99,7 @@ final class DueRowsTest {
         assertThat(runs).containsExactly("a@100", "b@100", "c@100", "a@1100", "b@1100", "d@2000", "a@3100", "b@3100");
         assertThat(tables.<List<String>>read(tx -> tx.scan(DONE).keys())).containsExactly("c", "d");
         assertThat(leader.failures).containsExactly(Failure.Kind.DEADLINE);
+        assertThat(leader.logged.get(0)).hasMessageContainingAll("job=a", "table 'due'", "a bug");
 
         failing.clear();
         assertThat(runUntil(10_000)).isEqualTo(StateMachine.NO_DEADLINE);

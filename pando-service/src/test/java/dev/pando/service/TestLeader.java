@@ -77,6 +77,7 @@ final class TestLeader implements Evaluation, CommandContext {
     @Override
     public void reportFailure(Failure.Kind kind, String summary, Throwable cause) {
         failures.add(kind);
+        logged.add(cause);
     }
 
     @Override

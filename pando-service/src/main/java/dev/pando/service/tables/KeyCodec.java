@@ -58,12 +58,12 @@ public final class KeyCodec<K> {
     public byte[] encodeComponents(List<Object> leading) {
         List<KeyType> components = type instanceof KeyType.Composite composite ? composite.components() : List.of(type);
         if (leading.size() > components.size()) {
-            throw new IllegalArgumentException("The prefix has " + leading.size() + " components, but a key of table '"
-                    + table + "' has " + components.size() + ".");
+            throw new IllegalArgumentException("The prefix or bound has " + leading.size()
+                    + " components, but a key of table '" + table + "' has " + components.size() + ".");
         }
         KeyBuffer out = new KeyBuffer(start);
         for (int i = 0; i < leading.size(); i++) {
-            write(components.get(i), leading.get(i), out, "prefix");
+            write(components.get(i), leading.get(i), out, "prefix or bound, which starts at a key's first component,");
         }
         return out.toArray();
     }

@@ -175,7 +175,7 @@ final class KeyCodecTest {
                 .withMessage("The key does not fit table 't'. It has null in place of a String.");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> lines.encodePrefix(List.of(1L)))
-                .withMessage("The prefix does not fit table 't'. It has a Long in place of a String.");
+                .withMessageContainingAll("The prefix or bound", "table 't'. It has a Long in place of a String.");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> lines.encodePrefix(List.of("a", 1, 2)))
                 .withMessageContaining("has 3 components");
