@@ -106,6 +106,7 @@ final class LedgerApplication implements Application {
         status.machines().stream()
                 .flatMap(machines -> machines.details().stream())
                 .filter(machine -> machine.state().equals("halted"))
+                .filter(machine -> !LedgerOracle.isHaltByDiskFault(machine.trouble()))
                 .forEach(machine -> onViolation.accept(new Violation("NoHalt", member + ": " + machine.trouble())));
     }
 

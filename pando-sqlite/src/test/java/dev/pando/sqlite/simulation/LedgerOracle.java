@@ -113,10 +113,16 @@ final class LedgerOracle {
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
+    /** A member that cannot write its record of applied commands halts every state machine, and then stops. */
+    static boolean isHaltByDiskFault(String message) {
+        return message.contains("the record of applied commands could not be written") && message.contains("Injected:");
+    }
+
     private static boolean isExplainedByFaults(Throwable cause) {
-        boolean blamesApplication = cause instanceof MachineHaltedException
-                || cause instanceof CommandRejectedException
-                || cause instanceof QueryFailedException;
+        if (cause instanceof MachineHaltedException) {
+            return isHaltByDiskFault(cause.getMessage());
+        }
+        boolean blamesApplication = cause instanceof CommandRejectedException || cause instanceof QueryFailedException;
         return cause instanceof RaftException && !blamesApplication;
     }
 
