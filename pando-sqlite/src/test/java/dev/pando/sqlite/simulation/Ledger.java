@@ -26,8 +26,12 @@ final class Ledger {
         /** These have no migrations. */
         TABLES;
 
-        List<Release> releases() {
-            return this == TABLES ? List.of(Release.FIRST, Release.CHANGED) : List.of(Release.values());
+        /** A fleet's operator creates groups at any time. One that starts with a migration can never roll back. */
+        List<Release> releases(boolean isFleet) {
+            if (this == TABLES) {
+                return List.of(Release.FIRST, Release.CHANGED);
+            }
+            return isFleet ? List.of(Release.FIRST, Release.CHANGED, Release.CORRECTED) : List.of(Release.values());
         }
     }
 

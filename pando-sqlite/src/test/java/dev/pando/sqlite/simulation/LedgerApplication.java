@@ -8,6 +8,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.service.Handlers;
 import dev.pando.sqlite.simulation.Ledger.Place;
 import dev.pando.sqlite.simulation.Ledger.Release;
+import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.history.ClusterHistory;
@@ -53,7 +54,9 @@ final class LedgerApplication implements Application {
             Consumer<Violation> onViolation,
             Evidence evidence,
             Place place,
-            int clusters) {
+            SimulationOptions options) {
+        int clusters = Math.max(1, options.groups());
+        boolean isFleet = options.groups() > 0 && !options.standalone();
         this.world = world;
         this.servers = servers;
         this.onViolation = onViolation;
@@ -61,7 +64,7 @@ final class LedgerApplication implements Application {
         this.place = place;
         this.random = world.newRandom("ledger");
         this.dates = new Dates(world);
-        this.rollouts = new Rollouts(world, servers, place.releases(), () -> clustersWithData() >= clusters);
+        this.rollouts = new Rollouts(world, servers, place.releases(isFleet), () -> clustersWithData() >= clusters);
         this.entriesPerSnapshot = random.nextInt(40, 400);
     }
 

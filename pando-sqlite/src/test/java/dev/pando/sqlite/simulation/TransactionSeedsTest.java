@@ -64,12 +64,11 @@ final class TransactionSeedsTest {
     private static SimulationResult run(long seed) {
         Evidence evidence = new Evidence();
         SimulationOptions options = optionsOf(seed);
-        int clusters = Math.max(1, options.groups());
         SimulationResult result = ApplicationRuns.run(
                 options,
                 seed,
                 (world, servers, onViolation) ->
-                        new LedgerApplication(world, servers, onViolation, evidence, placeOf(seed), clusters));
+                        new LedgerApplication(world, servers, onViolation, evidence, placeOf(seed), options));
         REACHED.addAll(evidence.reached);
         return result;
     }
