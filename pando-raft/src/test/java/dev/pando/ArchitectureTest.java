@@ -258,6 +258,8 @@ final class ArchitectureTest {
                 .and()
                 .doNotHaveSimpleName("PooledEnvironment") // supplies the date for a host's trash
                 .and()
+                .doNotHaveSimpleName("SystemEnvironment") // supplies the date for transactional handlers
+                .and()
                 .doNotHaveSimpleName("LocalLog") // callers' threads wait here
                 .and()
                 .doNotHaveSimpleName("PendingBytesLimiter") // callers' threads wait here

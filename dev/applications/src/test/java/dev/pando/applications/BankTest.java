@@ -78,8 +78,10 @@ final class BankTest {
 
         List<String> dump = members.get(0).dump();
         checkRows(dump);
+        for (MemberProcess other : members.subList(1, members.size())) {
+            assertThat(other.dump()).isEqualTo(dump);
+        }
         for (MemberProcess member : members) {
-            assertThat(member.dump()).isEqualTo(dump);
             assertThat(member.log()).noneMatch(line -> line.contains(" ERROR ") || line.contains("halted"));
         }
         assertThat(failures).hasPositiveValue();

@@ -59,7 +59,10 @@ class MemberProcess {
         Files.move(directory.resolve("data"), directory.resolve("lost"));
     }
 
-    /** Returns the schema and all rows of the killed instance's live database, which is the one with a write-ahead log. */
+    /**
+     * Returns the schema and all rows of the killed instance's live database, which is the one with a write-ahead log.
+     * Call it only once, because closing the database deletes that log.
+     */
     List<String> dump() throws IOException, SQLException {
         Path log;
         try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
