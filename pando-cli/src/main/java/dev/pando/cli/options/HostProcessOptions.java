@@ -122,7 +122,7 @@ public final class HostProcessOptions {
         }
         Host host = ofHost.host(placement.listen(), ofGroups(common, served), fleet.applyTo(limits()));
         try {
-            content.startQuotas(network.hasAccessFile(), host.closed()).ifPresent(quotas -> host.onMember(quotas::add));
+            content.startQuotas(host.closed()).ifPresent(quotas -> host.onMember(quotas::add));
             return new Started(host, serving.map(options -> serve(host, options, ofHost.tls())));
         } catch (RuntimeException e) {
             host.close();

@@ -5,9 +5,6 @@ import dev.pando.RaftOptions;
 import dev.pando.cli.support.DefaultQuotas;
 import dev.pando.cli.support.Recipe;
 import dev.pando.http.HttpOptions;
-import dev.pando.recipes.ReplicatedCounter;
-import dev.pando.recipes.ReplicatedLock;
-import dev.pando.recipes.ReplicatedQueue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,9 +132,9 @@ final class LogContentOptions {
     }
 
     /** Starts to set default quotas, unless no state machine has one. */
-    Optional<DefaultQuotas> startQuotas(boolean hasPolicy, CompletableFuture<?> stopped) {
+    Optional<DefaultQuotas> startQuotas(CompletableFuture<?> stopped) {
         long bytes = mapMemory == null ? Runtime.getRuntime().maxMemory() / 4 : mapMemory;
-        return hasQuotas() ? Optional.of(DefaultQuotas.start(recipes(), bytes, hasPolicy, stopped)) : Optional.empty();
+        return hasQuotas() ? Optional.of(DefaultQuotas.start(recipes(), bytes, stopped)) : Optional.empty();
     }
 
     /**
@@ -155,12 +152,9 @@ final class LogContentOptions {
         }
         RaftOptions options = given;
         for (Map.Entry<String, Recipe> each : recipes().entrySet()) {
-            options = switch (each.getValue()) {
-                case MAP -> registerMap.apply(options, each.getKey());
-                case LOCKS -> ReplicatedLock.register(options, each.getKey());
-                case QUEUE -> ReplicatedQueue.register(options, each.getKey());
-                case COUNTER -> ReplicatedCounter.register(options, each.getKey());
-            };
+            Recipe recipe = each.getValue();
+            String name = each.getKey();
+            options = recipe == Recipe.MAP ? registerMap.apply(options, name) : recipe.register(options, name);
         }
         if (compactAfter != null) {
             options = options.compaction(CompactionPolicy.bySize(compactAfter));

@@ -116,7 +116,7 @@ public final class MemberOptions {
 
     /** Keeps the member's recipes within {@code --map-memory}. */
     public void limitMemory(Member member) {
-        content.startQuotas(network.hasAccessFile(), member.closed()).ifPresent(quotas -> quotas.add(member));
+        content.startQuotas(member.closed()).ifPresent(quotas -> quotas.add(member));
     }
 
     /** Builds the member's options. A value that the library rejects is a usage error. */

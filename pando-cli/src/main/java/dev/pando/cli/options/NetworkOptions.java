@@ -67,8 +67,4 @@ public final class NetworkOptions {
         TlsOptions files = tls(placement);
         return files == null ? options : options.tls(files);
     }
-
-    boolean hasAccessFile() {
-        return accessFile != null;
-    }
 }

@@ -71,14 +71,9 @@ public final class DefaultQuotas {
         this.budget = budget;
     }
 
-    /**
-     * Starts a thread that ends when the member or host has stopped.
-     *
-     * @param hasPolicy whether the process has an access file, so that its recipes may belong to different teams
-     */
-    public static DefaultQuotas start(
-            Map<String, Recipe> recipes, long limitBytes, boolean hasPolicy, CompletableFuture<?> stopped) {
-        DefaultQuotas quotas = new DefaultQuotas(recipes, MapBudget.of(limitBytes, /* reservesShares= */ hasPolicy));
+    /** Starts a thread that ends when the member or host has stopped. */
+    public static DefaultQuotas start(Map<String, Recipe> recipes, long limitBytes, CompletableFuture<?> stopped) {
+        DefaultQuotas quotas = new DefaultQuotas(recipes, MapBudget.of(limitBytes));
         Thread thread = new Thread(() -> quotas.poll(stopped), "pando-quotas");
         thread.setDaemon(true);
         thread.start();

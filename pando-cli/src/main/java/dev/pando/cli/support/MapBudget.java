@@ -12,23 +12,15 @@ import java.util.OptionalLong;
  * the whole budget, and needs no updates. While memory is scarce, the free memory is divided, and a quota changes only
  * if it is far from the map's part.
  *
- * <p>No default quota falls below the <i>share</i>, which is an equal part of a quarter of the budget.
+ * <p>No default quota falls below the <i>share</i>, which is an equal part of a quarter of the budget. One map
+ * can fill the budget, so the unused shares of the others come on top.
  *
  * @param limitBytes the budget, or {@link Usage#UNLIMITED}
- * @param reservesShares whether unused shares count as used memory. If not, one map can fill the budget, and the other
- *     maps' shares come on top
  * @param totalBytes the size of all maps in this process, whether it is their leader or a follower
  * @param maps the number of those maps
  * @param freeBytes the memory to divide; negative if the maps take too much
  */
-record MapBudget(
-        long limitBytes,
-        boolean reservesShares,
-        long totalBytes,
-        int maps,
-        long shareBytes,
-        long freeBytes,
-        boolean isScarce) {
+record MapBudget(long limitBytes, long totalBytes, int maps, long shareBytes, long freeBytes, boolean isScarce) {
     /** Growth is anticipated, or fast writers would use up the budget before the new quotas are committed. */
     private static final int LOOK_AHEAD_SECONDS = 2;
 
@@ -37,8 +29,8 @@ record MapBudget(
     private static final int SCARCITY_ENDS_EIGHTHS = 3;
 
     /** Returns the budget before the first measurement. */
-    static MapBudget of(long limitBytes, boolean reservesShares) {
-        return new MapBudget(limitBytes, reservesShares, 0, 0, 0, limitBytes, /* isScarce= */ false);
+    static MapBudget of(long limitBytes) {
+        return new MapBudget(limitBytes, 0, 0, 0, limitBytes, /* isScarce= */ false);
     }
 
     /**
@@ -55,9 +47,8 @@ record MapBudget(
         boolean isScarceNow = usages.size() > 1 && expectedBytes > thresholdBytes;
 
         long share = shareOf(usages);
-        long reservedBytes = reservesShares ? unusedShareBytes(usages, share) : 0;
-        long free = limitBytes - newTotalBytes - reservedBytes;
-        return new MapBudget(limitBytes, reservesShares, newTotalBytes, usages.size(), share, free, isScarceNow);
+        long free = limitBytes - newTotalBytes;
+        return new MapBudget(limitBytes, newTotalBytes, usages.size(), share, free, isScarceNow);
     }
 
     /**
@@ -74,13 +65,6 @@ record MapBudget(
         long excessBytes = Math.max(0, countedBytes - limitBytes);
         long allSharesBytes = Math.max(limitBytes / 64, limitBytes / 4 - excessBytes);
         return allSharesBytes / Math.max(1, usages.size());
-    }
-
-    private static long unusedShareBytes(List<Usage> usages, long share) {
-        return usages.stream()
-                .filter(Usage::isDefaultQuota)
-                .mapToLong(map -> Math.max(0, share - map.bytes()))
-                .sum();
     }
 
     /** Returns the default quota to store for a map; empty if the stored one is close enough. */

@@ -1,5 +1,13 @@
 package dev.pando.cli.support;
 
+import dev.pando.RaftOptions;
+import dev.pando.recipes.ReplicatedCounter;
+import dev.pando.recipes.ReplicatedLock;
+import dev.pando.recipes.ReplicatedMap;
+import dev.pando.recipes.ReplicatedQueue;
+import java.util.Arrays;
+import java.util.Optional;
+
 /** The recipes, which are the state machines that come with Pando, and the words that the CLI uses for each. */
 public enum Recipe {
     MAP("map", "--map", "pando/map", "ReplicatedMap"),
@@ -24,5 +32,21 @@ public enum Recipe {
         this.flag = flag;
         this.kind = kind;
         this.className = className;
+    }
+
+    /** Returns the recipe of a kind; empty if the state machine is an application's own. */
+    public static Optional<Recipe> ofKind(String kind) {
+        return Arrays.stream(values())
+                .filter(recipe -> recipe.kind.equals(kind))
+                .findAny();
+    }
+
+    public RaftOptions register(RaftOptions options, String name) {
+        return switch (this) {
+            case MAP -> ReplicatedMap.register(options, name);
+            case LOCKS -> ReplicatedLock.register(options, name);
+            case QUEUE -> ReplicatedQueue.register(options, name);
+            case COUNTER -> ReplicatedCounter.register(options, name);
+        };
     }
 }

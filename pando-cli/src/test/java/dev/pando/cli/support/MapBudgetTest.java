@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 class MapBudgetTest {
     private static final long LIMIT = 64_000;
-    private static final MapBudget EMPTY = MapBudget.of(LIMIT, /* reservesShares= */ false);
-    private static final MapBudget RESERVING = MapBudget.of(LIMIT, /* reservesShares= */ true);
+    private static final MapBudget EMPTY = MapBudget.of(LIMIT);
 
     /** The largest map that gets no quota. */
     private static final long SMALL_MAP = LIMIT / 32;
@@ -62,8 +61,7 @@ class MapBudgetTest {
         Usage withExplicitQuota = new Usage(0, 1, /* isDefaultQuota= */ false);
         assertThat(EMPTY.correction(withExplicitQuota)).isEmpty();
 
-        MapBudget unlimited =
-                MapBudget.of(Usage.UNLIMITED, /* reservesShares= */ true).next(equalMaps(LIMIT, TWO_MAPS), LIMIT);
+        MapBudget unlimited = MapBudget.of(Usage.UNLIMITED).next(equalMaps(LIMIT, TWO_MAPS), LIMIT);
         assertThat(unlimited.correction(withDefaultQuota(0, 1))).hasValue(Usage.UNLIMITED);
     }
 
@@ -95,26 +93,16 @@ class MapBudgetTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 4, 4_000})
-    void fullMapLeavesEachOtherMapItsShareWithinTheBudget(int count) {
+    void oneMapFillsTheBudgetAndTheOthersKeepTheirSharesOnTop(int count) {
         long limit = 1 << 30;
         List<Usage> maps = oneAmongEmptyMaps(withDefaultQuota(limit * 6 / 10, limit), count);
 
-        MapBudget budget = fill(MapBudget.of(limit, /* reservesShares= */ true), maps, 1);
+        MapBudget budget = fill(MapBudget.of(limit), maps, 1);
 
-        assertThat(maps.get(0).bytes()).isGreaterThanOrEqualTo(limit * 3 / 4);
+        assertThat(maps.get(0).bytes()).isGreaterThan(limit * 98 / 100);
         assertThat(maps).allMatch(map -> map.quotaBytes() >= limit / 4 / count);
         assertThat(maps).map(budget::correction).containsOnly(OptionalLong.empty());
-        assertThat(fill(budget, maps, count).totalBytes()).isLessThan(limit * 104 / 100);
-    }
-
-    @Test
-    void withoutAPolicyOneMapFillsTheBudgetAndTheOthersKeepTheirShares() {
-        List<Usage> maps = oneAmongEmptyMaps(withDefaultQuota(LIMIT * 6 / 10, LIMIT), 4);
-
-        fill(EMPTY, maps, 1);
-
-        assertThat(maps.get(0).bytes()).isGreaterThan(LIMIT * 98 / 100);
-        assertThat(maps).allMatch(map -> map.quotaBytes() >= LIMIT / 16);
+        assertThat(fill(budget, maps, count).totalBytes()).isLessThan(limit * 129 / 100);
     }
 
     @ParameterizedTest
@@ -122,7 +110,7 @@ class MapBudgetTest {
     void mapThatAlreadyExceedsTheBudgetTakesNoShare(boolean isDefaultQuota) {
         List<Usage> maps = oneAmongEmptyMaps(new Usage(2 * LIMIT, 2 * LIMIT, isDefaultQuota), 2);
 
-        fill(RESERVING, maps, 1);
+        fill(EMPTY, maps, 1);
 
         assertThat(maps.get(0).bytes()).isEqualTo(2 * LIMIT);
         assertThat(maps.get(1).quotaBytes()).isGreaterThanOrEqualTo(LIMIT / 8);
@@ -135,7 +123,7 @@ class MapBudgetTest {
         List<Usage> maps = equalMaps(full * LIMIT * 3 / 4, full);
         maps.add(withDefaultQuota(0, Usage.UNLIMITED));
 
-        fill(RESERVING, maps, full);
+        fill(EMPTY, maps, full);
 
         assertThat(maps.get(full).quotaBytes()).isGreaterThanOrEqualTo(LIMIT / 64 / maps.size());
     }
@@ -143,7 +131,7 @@ class MapBudgetTest {
     @Test
     void creatingAndFillingGroupsOneByOneEndsNearFiveQuartersOfTheBudget() {
         long limit = 1 << 30;
-        MapBudget budget = MapBudget.of(limit, /* reservesShares= */ true);
+        MapBudget budget = MapBudget.of(limit);
         List<Usage> maps = equalMaps(limit, ONE_MAP);
 
         while (maps.size() < 100) {
@@ -159,7 +147,7 @@ class MapBudgetTest {
     void creatingOrDeletingOneOfManyGroupsRewritesNoOtherSmallQuota() {
         long limit = 1 << 30;
         List<Usage> maps = oneAmongEmptyMaps(withDefaultQuota(limit, limit), 1_000);
-        MapBudget budget = fill(MapBudget.of(limit, /* reservesShares= */ true), maps, 1);
+        MapBudget budget = fill(MapBudget.of(limit), maps, 1);
 
         for (int count : List.of(999, 1_001)) {
             MapBudget changed = budget.next(oneAmongEmptyMaps(maps.get(0), count), NO_GROWTH);
