@@ -27,6 +27,13 @@ import org.slf4j.LoggerFactory;
  * no grant. A withdrawn credential is rejected in every mode, even if it is a member's.
  */
 public final class AccessControl {
+    /** The principal of a certificate that proves no name. */
+    private static final String NAMELESS = "cert:";
+
+    private static final String NEEDS_NAME =
+            "No grant can refer to this certificate, because it has neither a SPIFFE id"
+                    + " nor exactly one common name (CN). Issue a certificate with one of them.";
+
     /** How often the owner calls {@link #refresh}. A changed file applies within two intervals. */
     public static final long REFRESH_INTERVAL_MS = 1_000;
 
@@ -169,7 +176,7 @@ public final class AccessControl {
             case NOT_GRANTED -> {
                 audit.denied(caller, action, needed, /* isEnforced= */ true);
                 yield "Access denied: " + printable(caller.principal().name()) + " " + describeLack(needed) + ". "
-                        + remedyFor(needed);
+                        + (caller.principal().name().equals(NAMELESS) ? NEEDS_NAME : remedyFor(needed));
             }
             case WITHDRAWN -> rejectWithdrawn(caller, action);
         };

@@ -55,6 +55,15 @@ final class AccessControlTest {
     }
 
     @Test
+    void denialOfACertificateWithoutANameAsksForACommonName() throws Exception {
+        Caller nameless = new Caller(Principal.of("cert:"), "host:1");
+
+        assertThat(open("grant cert:team write *").check(nameless, "append", PUT))
+                .contains("exactly one common name")
+                .doesNotContain("can grant it");
+    }
+
+    @Test
     void denialNamesTheMissingRoleAndIsAudited() throws Exception {
         assertThat(open("grant cert:team read *").check(TEAM, "append", PUT))
                 .contains("cert:team lacks the role 'write' on a/map");
