@@ -43,6 +43,8 @@ public record Halt(
             " A command that fails with this error is committed, and takes effect when the"
                     + " halt ends unless an operator drops it, so do not submit it again.";
 
+    private static final String FREE_SPACE = " Its disk is full: free some space, and restart the member.";
+
     static final String CORRECT_MIGRATION = "Correct the migration, and restart the member.";
 
     public enum Reason {
@@ -94,7 +96,7 @@ public record Halt(
             reason = Reason.NO_STATE; // other migrations have produced the state, so it must serve no read
             task = "verify its migrations at entry ";
         }
-        String advice = reason == Reason.NO_STATE ? "" : COMMITTED;
+        String advice = (FullDisks.hasCaused(cause) ? FREE_SPACE : "") + (reason == Reason.NO_STATE ? "" : COMMITTED);
         String message = "State machine " + name + " failed to " + task + index
                 + ", and is halted before it on this member." + advice + " Cause: " + machine.lastCall()
                 + " threw " + cause;
@@ -193,6 +195,11 @@ public record Halt(
             case LATE_SKIP -> Remedy.AWAIT_SNAPSHOT_OR_SKIP;
             case NO_STATE, MIGRATION -> Remedy.RESTART;
         };
+    }
+
+    /** Returns whether the state machine's store has run out of disk space, for which the entry is not to blame. */
+    public boolean isCausedByFullDisk() {
+        return FullDisks.hasCaused(cause);
     }
 
     public boolean isFailureAtEntry() {

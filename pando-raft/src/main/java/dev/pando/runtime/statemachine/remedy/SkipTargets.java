@@ -112,12 +112,12 @@ public final class SkipTargets implements SkipCheck.Targets {
         return halt != null && halt.isFailureAtEntry();
     }
 
-    /** Returns the remedy that this member's status suggests for a halt: a restart, if a request would be unsafe. */
+    /** Returns the remedy that this member's status suggests for a halt: a restart, if a request would be unsafe or needless. */
     public Remedy remedyFor(Halt halt) {
         if (!halt.isFailureAtEntry()) {
             return halt.remedy();
         }
-        if (halt.index() == inDoubtIndex) {
+        if (halt.index() == inDoubtIndex || halt.isCausedByFullDisk()) {
             return Remedy.RESTART;
         }
         String unsafe = whyUnsafe(halt.remedy(), halt.machine(), halt.index(), /* isForced= */ false);
