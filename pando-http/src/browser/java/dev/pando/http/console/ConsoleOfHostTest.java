@@ -117,6 +117,27 @@ final class ConsoleOfHostTest {
         }
     }
 
+    @Test
+    void followersHostDoesNotCallADegradedGroupHealthy(Chromium chromium) {
+        try (Host a = host("a");
+                Host b = host("b");
+                Host c = host("c");
+                HttpServer server = HttpServer.start(b, ":0")) {
+            a.start("orders");
+            b.join("orders", a.address());
+            c.join("orders", a.address());
+            Page page = chromium.open(server.uri().toString(), 1280, 900, ColorScheme.LIGHT);
+            Locator state = page.locator("#groups tbody td").first();
+            assertThat(state).hasText("Healthy");
+
+            c.member("orders").orElseThrow().close();
+
+            assertThat(state).containsText("The group is degraded");
+            assertThat(page.locator("#verdict h1")).hasText("1 of 1 group is in trouble");
+            assertThat(chromium.errors()).isEmpty();
+        }
+    }
+
     private Host host(String name) {
         return Raft.options()
                 .dataDir(dir.resolve(name))

@@ -53,7 +53,6 @@ record GroupSummary(
         };
     }
 
-    /** Only a leader knows the state of the other members. */
     private static String trouble(Member member, Status status, boolean mayRead) {
         Readiness readiness = member.readiness();
         if (readiness.state() == Readiness.State.HALTED && !mayRead) {
@@ -70,10 +69,19 @@ record GroupSummary(
                 .map(failure -> mayRead
                         ? failure.message()
                         : "A " + failure.kind().label() + " has failed. " + StatusJson.WITHHELD);
-        Stream<String> impaired = status.members().stream()
+        return Stream.concat(failures, impairments(member, status)).collect(Collectors.joining(" "));
+    }
+
+    /** Only a leader knows the state of the other members. It tells its followers how many voters it can spare. */
+    private static Stream<String> impairments(Member member, Status status) {
+        boolean isLeader = status.leader().equals(Optional.of(status.self()));
+        int sparesWhenHealthy = (member.roster().voters().size() - 1) / 2;
+        if (!isLeader && status.spareVoters() < sparesWhenHealthy) {
+            return Stream.of("The group is degraded: the leader cannot rely on all voters. Its host says which.");
+        }
+        return status.members().stream()
                 .filter(each -> IMPAIRED.contains(each.state()))
                 .map(each -> "The replica at " + each.address() + " is " + each.state() + ".");
-        return Stream.concat(failures, impaired).collect(Collectors.joining(" "));
     }
 
     boolean isInTrouble() {

@@ -7,6 +7,7 @@ import { say, set } from "./dom.js";
 import { hostsOf, showFleet } from "./fleet.js";
 import { count, counted, span } from "./format.js";
 import { GroupList } from "./groups.js";
+import { printable } from "./payload.js";
 import { every } from "./pulse.js";
 import { signIn } from "./signin.js";
 import { Verdict } from "./verdict.js";
@@ -78,7 +79,7 @@ function troubles(status, fleet) {
     detail: lost.length ? `Unreachable: ${lost.join(", ")}.` : "The list below gives each cause.",
     remedy: lost.length ? "Restart each such host, or check its network. If it is permanently lost, run pando groups drain." : "",
   };
-  return [
+  const found = [
     ...decisions(fleet.listing),
     unavailable > 0 && {
       level: "bad",
@@ -105,6 +106,17 @@ function troubles(status, fleet) {
     },
     lost.length > 0 && { level: "warning", title: `${counted(lost.length, "host is", "hosts are")} unreachable`, ...cause },
   ].filter(Boolean);
+  return found.length > 0 ? found : otherTroubles(fleet.listing);
+}
+
+/** Describes a trouble that only the fleet's listing shows, such as a group's failed read replica on another host. */
+function otherTroubles(listing) {
+  const trouble = listing?.troubles?.find((each) => !each.notice);
+  if (trouble === undefined) {
+    return [];
+  }
+  const title = trouble.group ? `Group ${printable(trouble.group)} is in trouble` : "The fleet is in trouble";
+  return [{ level: "warning", title, detail: printable(trouble.description), remedy: "Choose one of the remedies below." }];
 }
 
 function decisions(listing) {
