@@ -110,13 +110,30 @@ public interface Recovery extends AutoCloseable {
     }
 
     /**
-     * Makes {@link #run} keep no copy of the data, for a disk that has no space for one. The recovery deletes no entry,
+     * Makes {@link #run} keep no copy of the data, for a disk that has no space for one. The recovery loses no data,
      * but the member can then never return to its old cluster.
      *
      * @since 0.5
      */
     default void skipCopy() {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement skipCopy().");
+    }
+
+    /**
+     * Makes {@link #run} skip indexes after {@link #lastIndex}. The old cluster has used the indexes of the lost entries,
+     * so without this call, the new cluster issues their map versions and fencing tokens again.
+     *
+     * <p>A log cannot have a gap, so {@link #run} applies the log to the state machines of the options that this recovery
+     * was obtained from, and replaces the log by their snapshot. It fails before it changes anything if a state machine
+     * is missing or halts, or if a raw log has entries after its snapshot.
+     *
+     * @param indexes the number of indexes to skip, from 0 to 10<sup>15</sup>. Choose more than the old cluster can have
+     *     written after {@link #lastIndex}
+     * @throws IllegalArgumentException if the number is out of range
+     * @since 0.6
+     */
+    default void advanceIndexBy(long indexes) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement advanceIndexBy().");
     }
 
     /**
@@ -129,7 +146,8 @@ public interface Recovery extends AutoCloseable {
      * so delete it once the new cluster works.
      *
      * @return the location of the copy and the new cluster's id
-     * @throws InvalidDataException if a state machine has diverged, unless that is accepted; nothing has changed
+     * @throws InvalidDataException if a state machine has diverged, unless that is accepted, or if the index cannot be
+     *     advanced; nothing has changed
      * @throws StorageFailedException if the disk fails or has no space for the copy; see {@link #skipCopy}
      */
     Recovered run();

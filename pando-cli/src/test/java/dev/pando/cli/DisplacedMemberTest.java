@@ -59,7 +59,10 @@ final class DisplacedMemberTest {
             assertThat(options("b").resume(lost).closed())
                     .failsWithin(RealClock.TIMEOUT)
                     .withThrowableThat()
-                    .withCauseInstanceOf(InvalidDataException.class);
+                    .havingCause()
+                    .isInstanceOf(InvalidDataException.class)
+                    .withMessageContainingAll("pando join --via", "Do not start it with the old --peers")
+                    .withMessageNotContaining("pando run");
 
             assertThat(cli.run("recover", "--data", displacedData)).isZero();
             assertThat(cli.out())

@@ -72,7 +72,7 @@ final class RecoverCommandTest {
         String known =
                 "{\"member\":\"1a2b3c4d000000000000000000000001\",\"cluster\":\"00000000000000c100000000000000c2\","
                         + "\"lastIndex\":12,\"lastTerm\":3,\"commitIndex\":10,\"givenUp\":[],\"displacedBy\":null,"
-                        + "\"diverged\":[],\"witness\":false,";
+                        + "\"diverged\":[],\"witness\":false,\"needAdvance\":[],\"advanceIndexBy\":0,";
         assertThat(cli.run("recover", "--data", "/d", "--json")).isZero();
         assertThat(cli.out()).isEqualTo(known + "\"recovered\":false,\"newCluster\":null,\"aside\":null}\n");
 

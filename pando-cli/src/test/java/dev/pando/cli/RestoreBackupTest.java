@@ -79,7 +79,7 @@ final class RestoreBackupTest {
                 Raft.options(),
                 member -> index[0] = member.log().append(new byte[1]).index());
 
-        assertRejected("entry " + index[0] + " is a raw entry, and a log cannot have a gap after it. Restore the backup"
+        assertRejected("entry " + index[0] + " is a raw entry, and a log cannot have a gap after it. Continue"
                 + " without advancing the index. To advance it then, cover the whole log with Log.compact, make a new"
                 + " backup, and restore that.");
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a backup file: its snapshot, if any, and then its entries. Verifies its checksums and the order of its entries.
  * Not thread-safe.
  */
-public final class BackupReader implements AutoCloseable {
+public final class BackupReader implements ContentReader {
     private final String name;
     private final CheckedInputStream checked;
     private final DataInputStream in;
@@ -142,11 +142,13 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /** Returns the log prefix that the backup's snapshot covers; {@link SnapshotPoint#NONE} if it has no snapshot. */
+    @Override
     public SnapshotPoint snapshot() {
         return snapshot;
     }
 
     /** Returns the snapshot's content, which {@link #next} skips. Only the trailer's checksum verifies it. */
+    @Override
     public InputStream snapshotContent() {
         return content;
     }
@@ -234,6 +236,7 @@ public final class BackupReader implements AutoCloseable {
      *
      * @throws BackupException if the backup is corrupt or truncated
      */
+    @Override
     public @Nullable LogEntry next() throws IOException {
         if (isAtEnd) {
             return null;

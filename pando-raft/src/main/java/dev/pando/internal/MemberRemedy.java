@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
  * operator acts on the constant.
  */
 public enum MemberRemedy {
-    /** The member's data is of no use to the cluster that runs now. */
-    REJOIN("Move the data directory away, and join as a new member with an empty one (pando run, or pando join)."),
+    /** The member's data is of no use to the cluster that runs now, which may have none of the old addresses. */
+    REJOIN("Move the data directory away, and join as a new member with `pando join --via ADDRESS`, where ADDRESS is a"
+            + " member of the other cluster. Do not start it with the old --peers: if all of those are empty, they form"
+            + " a new cluster without your data."),
     /** Several clusters run, and no record decides between them. */
     CHOOSE_CLUSTER("Compare them with `pando status --via ADDRESS`, one address at a time. Then stop the members of the"
             + " wrong cluster, or leave out their addresses.");

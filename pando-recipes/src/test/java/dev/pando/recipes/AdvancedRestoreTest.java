@@ -14,6 +14,7 @@ import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Recovery;
 import dev.pando.StateMachine;
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
@@ -179,6 +180,24 @@ final class AdvancedRestoreTest {
         assertThat(Collections.min(second)).isGreaterThan(Collections.max(first));
         joined.machine(CANARY).submit("");
         assertThat(diverged.get(RealClock.TIMEOUT_MS, MILLISECONDS).toString()).contains("canary");
+    }
+
+    @Test
+    void recoveryAdvancesTheIndexAsARestoreDoes() throws Exception {
+        Member old = keep(options("old").start(LISTEN));
+        issueTokens(old);
+        snapshot(old);
+        long highest = Collections.max(issueTokens(old));
+        old.close();
+
+        try (Recovery recovery = options("old").recovery()) {
+            recovery.advanceIndexBy(ADVANCE);
+            recovery.run();
+        }
+
+        Member recovered = keep(options("old").resume(LISTEN));
+        assertThat(ReplicatedMap.of(recovered, "map").get("key")).isPresent();
+        assertThat(Collections.min(issueTokens(recovered))).isGreaterThan(highest + ADVANCE);
     }
 
     /** @param before what the map had been used for when the backup was made */

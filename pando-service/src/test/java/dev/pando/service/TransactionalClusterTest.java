@@ -17,6 +17,7 @@ import dev.pando.PandoClient;
 import dev.pando.QuotaExceededException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Recovery;
 import dev.pando.Status.Failure;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.Counters.All;
@@ -252,7 +253,7 @@ final class TransactionalClusterTest {
     }
 
     @Test
-    void restoredBackupHasTheStateAndTheRequestKeys(@TempDir Path dir) throws IOException {
+    void restoreAndRecoveryKeepTheStateAndTheRequestKeys(@TempDir Path dir) throws IOException {
         Run increment = app.increment("a");
         Path backup = dir.resolve("backup");
         RaftOptions options = options(app.handlers()).segmentBytes(1 << 20);
@@ -269,6 +270,16 @@ final class TransactionalClusterTest {
                 assertThat(on(restored).submit(increment)).isEqualTo("3");
                 assertThat(on(restored).withKey("k").submit(increment)).isEqualTo("2");
             }
+        }
+
+        RaftOptions survivor = options.dataDir(dir.resolve("at0"));
+        try (Recovery recovery = survivor.recovery()) {
+            recovery.advanceIndexBy(100);
+            recovery.run();
+        }
+        try (Member recovered = survivor.resume("127.0.0.1:0")) {
+            assertThat(on(recovered).submit(increment)).isEqualTo("4");
+            assertThat(on(recovered).withKey("k").submit(increment)).isEqualTo("2");
         }
     }
 }

@@ -13,6 +13,7 @@ import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Recovery;
 import dev.pando.service.Command;
 import dev.pando.service.Handlers;
 import dev.pando.service.Query;
@@ -129,6 +130,16 @@ final class SqliteClusterTest {
                 "jdbc:sqlite:" + databasesIn(dir.resolve("scratch")).get(0))) {
             assertThat(databasesIn(dir.resolve("scratch"))).hasSize(1);
             assertThat(rows(plain, ALL.sql())).isEqualTo(migrated);
+        }
+
+        RaftOptions scratch = upgraded.dataDir(dir.resolve("scratch"));
+        try (Recovery recovery = scratch.recovery()) {
+            recovery.advanceIndexBy(1_000_000);
+            recovery.run();
+        }
+        try (Member recovered = scratch.resume("127.0.0.1:0")) {
+            assertThat(next.of(recovered).read(ALL)).isEqualTo(migrated);
+            assertThat(recovered.status().commitIndex()).isGreaterThan(1_000_000);
         }
     }
 

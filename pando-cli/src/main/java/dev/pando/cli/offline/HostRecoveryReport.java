@@ -162,13 +162,13 @@ final class HostRecoveryReport {
         }
     }
 
-    static ObjectNode json(HostRecovery recovery, boolean givesUpOld) {
+    static ObjectNode json(HostRecovery recovery, boolean givesUpOld, AdvanceOption advance) {
         ObjectNode result = Json.object();
         ArrayNode groups = result.putArray("groups");
         recovery.outcomes().forEach((group, outcome) -> {
             Recovered done = outcome.recovered();
-            ArrayNode survivors = groups.addObject()
-                    .put("group", group)
+            ObjectNode node = groups.addObject();
+            ArrayNode survivors = node.put("group", group)
                     .put("action", word(outcome.action()))
                     .put("cluster", outcome.cluster().toString())
                     .put("lastIndex", outcome.lastIndex())
@@ -183,6 +183,7 @@ final class HostRecoveryReport {
                                     : done.aside().toString())
                     .putArray("survivors");
             outcome.survivors().forEach(survivors::add);
+            advance.addTo(node, outcome.members().machines(), outcome.action() == Action.RECOVER);
         });
         ArrayNode failed = result.putArray("failed");
         recovery.failures().forEach((group, failure) -> failed.addObject()

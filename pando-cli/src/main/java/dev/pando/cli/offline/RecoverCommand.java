@@ -46,7 +46,8 @@ import picocli.CommandLine.Option;
                     + " becomes that of a full member, on which you then start the application.",
             "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, givenUp (each with id"
                     + " and address), displacedBy (a cluster to which this member gave way, or null), diverged"
-                    + " (names of state machines), witness (whether the data is a witness's), recovered"
+                    + " (names of state machines), witness (whether the data is a witness's), needAdvance (names of"
+                    + " state machines whose versions or tokens need --advance-index), advanceIndexBy, recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"
                     + " without --yes.",
             "Given a stopped host's directory and --lost, recovers every group that has no majority without those"
@@ -108,6 +109,9 @@ public final class RecoverCommand implements Callable<Integer> {
                     + " which never contacts the old addresses.")
     private boolean isClone;
 
+    @Mixin
+    private AdvanceOption advance = new AdvanceOption();
+
     @Option(names = "--no-copy", description = "Keep no copy of the old data, for a disk that has no space for one.")
     private boolean skipsCopy;
 
@@ -150,6 +154,10 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--except, --lost and --include-shared need the data directory of a host, and no --group");
         }
+        if (isWholeHost && lost.isEmpty() && advance.isGiven()) {
+            throw new CommandException(
+                    ExitCode.USAGE, "--advance-index applies to the groups that are recovered; give --lost or --group");
+        }
         if (isWholeHost && acceptsDiverged) {
             throw new CommandException(ExitCode.USAGE, "--accept-diverged applies to one group; give --group NAME");
         }
@@ -191,7 +199,7 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         }
         if (json) {
-            environment.println(Json.line(HostRecoveryReport.json(host, givesUpOld)));
+            environment.println(Json.line(HostRecoveryReport.json(host, givesUpOld, advance)));
         } else {
             HostRecoveryReport.printResult(host, isConfirmed, givesUpOld, environment.out());
             if (givesUpOld && lost.isEmpty()) {
@@ -209,19 +217,21 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private HostRecovery planAndRun() throws IOException {
-        HostRecovery.Request request = new HostRecovery.Request(lost, Set.copyOf(except), includesShared, skipsCopy);
+        HostRecovery.Request request =
+                new HostRecovery.Request(lost, Set.copyOf(except), includesShared, skipsCopy, advance::applyTo);
         Disk disk = new FileDisk();
         SecureRandom random = new SecureRandom();
         HostRecovery plan = HostRecovery.plan(disk, random, data, request);
         List<String> resolved = resolveLost(plan.knownHosts());
         if (!resolved.equals(lost)) {
             environment.err().println("--lost resolves to " + String.join(",", resolved));
-            request = new HostRecovery.Request(resolved, request.except(), includesShared, skipsCopy);
+            request = new HostRecovery.Request(resolved, request.except(), includesShared, skipsCopy, advance::applyTo);
             plan = HostRecovery.plan(disk, random, data, request);
         }
         checkSpelling(plan);
         if (!json) {
             HostRecoveryReport.printPlan(plan, environment.out());
+            advance.explain(plan).forEach(environment::println);
             if (givesUpOld || plan.count(HostRecovery.Action.RECOVER) > 0 || plan.isMetadataLost()) {
                 OldHostsQuestion.lines(givesUpOld).forEach(environment::println);
             }
@@ -254,9 +264,15 @@ public final class RecoverCommand implements Callable<Integer> {
         (json ? environment.err() : environment.out()).println(problem);
     }
 
-    private void checkSpace(Recovery recovery) {
+    private void check(Recovery recovery) {
+        if (!(recovery instanceof LocalRecovery local)) {
+            return;
+        }
         try {
-            checkSpace(recovery instanceof LocalRecovery local ? local.bytesToCopy() : 0);
+            checkSpace(local.bytesToCopy());
+            if (!isConfirmed) {
+                local.checkAdvance();
+            }
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         }
@@ -303,7 +319,8 @@ public final class RecoverCommand implements Callable<Integer> {
             if (skipsCopy) {
                 recovery.skipCopy();
             }
-            checkSpace(recovery);
+            advance.applyTo(recovery);
+            check(recovery);
             Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
                 environment.println(Json.line(json(recovery, done)));
@@ -327,6 +344,7 @@ public final class RecoverCommand implements Callable<Integer> {
         node.put("displacedBy", recovery.displacedBy().map(ClusterId::toString).orElse(null));
         recovery.divergedMachines().forEach(node.putArray("diverged")::add);
         node.put("witness", recovery.isWitness());
+        advance.addTo(node, AdvanceOption.machinesOf(recovery), /* applies= */ true);
         node.put("recovered", done != null);
         node.put("newCluster", done == null ? null : done.cluster().toString());
         node.put("aside", done == null || skipsCopy ? null : done.aside().toString());
@@ -368,6 +386,7 @@ public final class RecoverCommand implements Callable<Integer> {
         if (isClone) {
             environment.println("makes an unrelated clone, which neither contacts nor stops the old cluster");
         } else {
+            advance.explain(AdvanceOption.machinesOf(recovery)).forEach(environment::println);
             printReplacement(recovery);
         }
         environment.out().flush();

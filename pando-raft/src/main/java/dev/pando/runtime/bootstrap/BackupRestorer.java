@@ -18,6 +18,7 @@ import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.runtime.statemachine.offline.BackupReplay;
+import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
@@ -91,7 +92,8 @@ public final class BackupRestorer implements AutoCloseable {
     public BackupRestorer advancing(long by, RaftOptions options, Environment environment) throws IOException {
         if (by > 0) {
             requireEmptyDirectory();
-            replay = new BackupReplay(source, summary, options, new MachineDirectories(environment, directory.path()));
+            replay = new BackupReplay(
+                    ReplaySource.of(source, summary), options, new MachineDirectories(environment, directory.path()));
             replay.run();
             advanceBy = by;
             replay.advanceTo(lastIndex());
@@ -115,8 +117,7 @@ public final class BackupRestorer implements AutoCloseable {
         if (replay == null) {
             copy(store);
         } else {
-            replay.writeTo(FileSnapshotStore.of(store), lastIndex());
-            beginAfterSnapshot(store);
+            replay.writeTo(store, lastIndex());
         }
         store.write(List.of(new Ready.Persist(null, 0, List.of(singleMemberEntry(term, identity)), lastIndex())));
         directory.save(identity.withState(Identity.State.ESTABLISHED));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +60,16 @@ public final class HostRecovery {
      * @param except the groups to leave as they are
      * @param includesShared whether the first of several surviving voters recovers a group
      * @param skipsCopy whether to keep no copy of a recovered replica's old data
+     * @param advance sets whether and how each recovered group advances its index
      */
-    public record Request(List<String> lost, Set<String> except, boolean includesShared, boolean skipsCopy) {
+    public record Request(
+            List<String> lost,
+            Set<String> except,
+            boolean includesShared,
+            boolean skipsCopy,
+            Consumer<LocalRecovery> advance) {
         public Request(List<String> lost, Set<String> except, boolean includesShared) {
-            this(lost, except, includesShared, /* skipsCopy= */ false);
+            this(lost, except, includesShared, /* skipsCopy= */ false, recovery -> {});
         }
     }
 
@@ -161,6 +168,10 @@ public final class HostRecovery {
             recovery.checkStateIsAccepted(); // throws for a diverged state, so that even a plan reports it
             if (request.skipsCopy()) {
                 recovery.skipCopy();
+            }
+            request.advance().accept(recovery);
+            if (!isConfirmed) {
+                recovery.checkAdvance();
             }
             bytesToCopy += recovery.bytesToCopy();
         }

@@ -3,6 +3,7 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
 import dev.pando.Peer;
+import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.Recovery.Recovered;
@@ -63,6 +64,8 @@ public final class LocalRecovery implements Recovery {
 
     private final RandomGenerator random;
     private final Opener onDisk;
+    private final CustomLogStore.@Nullable Factory logStore;
+    private final LogOptions logOptions;
     private final Identity identity;
     private final long lastIndex;
     private final long lastTerm;
@@ -76,6 +79,10 @@ public final class LocalRecovery implements Recovery {
     /** Null until {@link #run} has copied the data, because opening a store cleans up after a crash. */
     private @Nullable LogStore store;
 
+    /** The options whose state machines replay the log if the index is advanced. */
+    private RaftOptions application = Raft.options();
+
+    private long advanceBy;
     private boolean acceptsDivergedState;
     private boolean givesUpOldCluster;
     private boolean isClone;
@@ -110,7 +117,16 @@ public final class LocalRecovery implements Recovery {
     }
 
     /** @param preview the log as it will be after crash recovery; not used after this call */
-    private LocalRecovery(RandomGenerator random, Opened opened, Opener onDisk, Identity identity, LogStore preview) {
+    private LocalRecovery(
+            RandomGenerator random,
+            Opened opened,
+            Opener onDisk,
+            CustomLogStore.@Nullable Factory logStore,
+            LogOptions logOptions,
+            Identity identity,
+            LogStore preview) {
+        this.logStore = logStore;
+        this.logOptions = logOptions;
         this.random = random;
         this.opened = opened;
         this.onDisk = onDisk;
@@ -134,7 +150,10 @@ public final class LocalRecovery implements Recovery {
             throw new IllegalStateException("To recover a member, set its data directory with dataDir().");
         }
         Interrupts.check("the data directory was opened");
-        return open(options.disk(), options.logStore(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
+        LocalRecovery recovery =
+                open(options.disk(), options.logStore(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
+        recovery.useMachinesOf(options);
+        return recovery;
     }
 
     /**
@@ -144,11 +163,11 @@ public final class LocalRecovery implements Recovery {
      * @throws InvalidDataException if the directory holds no member of a cluster, the member is running, or its log is
      *     corrupt
      */
-    public static Recovery open(Disk disk, RandomGenerator random, Path path, int highestLevel) {
+    public static LocalRecovery open(Disk disk, RandomGenerator random, Path path, int highestLevel) {
         return open(disk, null, random, path, highestLevel);
     }
 
-    private static Recovery open(
+    private static LocalRecovery open(
             Disk disk, CustomLogStore.@Nullable Factory logStore, RandomGenerator random, Path path, int highestLevel) {
         try {
             LogOptions options = LogOptions.defaults()
@@ -200,7 +219,7 @@ public final class LocalRecovery implements Recovery {
                         + " has no data to recover. Run the recovery on another member's data directory instead.");
             }
             readAll(preview);
-            return new LocalRecovery(random, opened, onDisk, identity, preview);
+            return new LocalRecovery(random, opened, onDisk, logStore, options, identity, preview);
         }
     }
 
@@ -336,6 +355,43 @@ public final class LocalRecovery implements Recovery {
         skipsCopy = true;
     }
 
+    @Override
+    public void advanceIndexBy(long indexes) {
+        MemberLauncher.checkAdvance(indexes);
+        advanceBy = indexes;
+    }
+
+    /** Sets the state machines that replay the log if the index is advanced. */
+    public void useMachinesOf(RaftOptions options) {
+        application = options;
+    }
+
+    /** Returns the latest catalog of state machines. */
+    public List<CatalogEntry> machines() {
+        return configurations.isEmpty()
+                ? List.of()
+                : configurations.get(configurations.size() - 1).machines();
+    }
+
+    /**
+     * Replays the log as {@link #run} will, and discards the result.
+     *
+     * @throws InvalidDataException if the index cannot be advanced
+     */
+    public void checkAdvance() throws IOException {
+        try (IndexAdvance advance = newAdvance()) {
+            advance.prepare();
+        }
+    }
+
+    private IndexAdvance newAdvance() {
+        Disk disk = opened.replayed().disk();
+        Path path = opened.directory().path();
+        IndexAdvance.Data data = new IndexAdvance.Data(
+                disk, path, level(), machines(), () -> TrialStart.openOverlay(disk, path, logOptions, logStore));
+        return new IndexAdvance(data, advanceBy, application);
+    }
+
     /** Returns the least disk space that the copy before the recovery needs. */
     public long bytesToCopy() throws IOException {
         return skipsCopy ? 0 : opened.directory().leastCopyBytes();
@@ -385,24 +441,32 @@ public final class LocalRecovery implements Recovery {
                 opened.close();
                 opened = onDisk.open();
             }
-            DataDirectory directory = opened.directory();
-            Path aside = skipsCopy
-                    ? directory.unusedCopyPath(COPY_SUFFIX)
-                    : directory.copyAside(COPY_SUFFIX, /* copiesUnfinished= */ false);
-            directory.checkInPlace();
-            if (store == null) {
-                store = directory.openGroup(NodeConfig.GROUP);
+            try (IndexAdvance advance = newAdvance()) {
+                advance.prepare();
+                return rewrite(lostAddresses, advance);
             }
-            ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
-            directory.save(recoveredIdentity(cluster, lostAddresses));
-            store.write(List.of(singleMemberWrite(store, cluster)));
-            return new Recovered(cluster, aside);
         } catch (IOException e) {
             throw new StorageFailedException(
                     "The member's data could not be recovered: " + Failures.messageOf(e)
                             + " Check the disk, then try again.",
                     e);
         }
+    }
+
+    private Recovered rewrite(List<String> lostAddresses, IndexAdvance advance) throws IOException {
+        DataDirectory directory = opened.directory();
+        Path aside = skipsCopy
+                ? directory.unusedCopyPath(COPY_SUFFIX)
+                : directory.copyAside(COPY_SUFFIX, /* copiesUnfinished= */ false);
+        directory.checkInPlace();
+        if (store == null) {
+            store = directory.openGroup(NodeConfig.GROUP);
+        }
+        ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
+        directory.save(recoveredIdentity(cluster, lostAddresses));
+        advance.writeTo(store);
+        store.write(List.of(singleMemberWrite(store, cluster)));
+        return new Recovered(cluster, aside);
     }
 
     private Identity recoveredIdentity(ClusterId cluster, List<String> lostAddresses) {
@@ -435,18 +499,10 @@ public final class LocalRecovery implements Recovery {
         StoredLog log = store.recoveredLog();
         HardState before = store.recoveredHardState();
         HardState after = new HardState(before.term() + 1, identity.member());
-        int level = log.configurations().stream() // existing entries may need the highest level that the log reached
-                .mapToInt(each -> each.configuration().level())
-                .max()
-                .orElse(ProtocolLevel.LOWEST);
-        List<StoredLog.ConfigurationAt> known = log.configurations();
-        List<CatalogEntry> machines = known.isEmpty()
-                ? List.of()
-                : known.get(known.size() - 1).configuration().machines();
         // A member that starts at a new address probes its former one, which a clone must not do.
         Server self = isClone ? UnknownAddress.of(member()) : new Server(member(), identity.advertised());
         Configuration alone =
-                Configuration.of(self).atLevel(level).withMachines(CommandRandom.reseed(machines, cluster));
+                Configuration.of(self).atLevel(level()).withMachines(CommandRandom.reseed(machines(), cluster));
         LogEntry entry = LogEntry.encode(
                 NodeConfig.GROUP,
                 store.lastIndex() + 1,
@@ -454,7 +510,13 @@ public final class LocalRecovery implements Recovery {
                 log.lastTimeMs(),
                 Proposal.configuration(alone.encode()));
         // A leader contacts the members whose removal is not committed, which a clone must not do.
-        return new Ready.Persist(after, 0, List.of(entry), isClone ? entry.index() : log.commitIndex());
+        long committedIndex = isClone ? entry.index() : Math.max(log.commitIndex(), store.baseIndex());
+        return new Ready.Persist(after, 0, List.of(entry), committedIndex);
+    }
+
+    /** Returns the highest protocol level that the log has reached, which its entries may need. */
+    private int level() {
+        return configurations.stream().mapToInt(Configuration::level).max().orElse(ProtocolLevel.LOWEST);
     }
 
     @Override

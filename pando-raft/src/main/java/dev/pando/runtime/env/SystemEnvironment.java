@@ -104,6 +104,11 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public Path machineDirectory(Path usual) throws IOException {
+        return machineDirectoryOn(disk, usual);
+    }
+
+    /** State machines need real files, even if the member's own are on another kind of disk. */
+    public static Path machineDirectoryOn(Disk disk, Path usual) throws IOException {
         return disk instanceof InMemoryDisk ? LocalFiles.temporary() : LocalFiles.orTemporary(usual);
     }
 

@@ -43,8 +43,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     private final @Nullable CorruptSnapshot corruptAtOpen;
 
     /**
-     * The point of the current snapshot if that is the group's first and was written here; otherwise null. A restore
-     * resets its empty log to this snapshot. Guarded by the directory's monitor.
+     * The point of the current snapshot if that was written here and the log may restart after it; otherwise null. That
+     * holds for the group's first snapshot, and after {@link #allowRestartAfterCurrent}. Guarded by the directory's monitor.
      */
     private @Nullable SnapshotPoint written;
 
@@ -121,6 +121,13 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             if (!point.equals(written)) {
                 transfers.installable(point);
             }
+        }
+    }
+
+    /** Lets the log restart after the current snapshot, which this member has written itself while it does not run. */
+    public void allowRestartAfterCurrent() {
+        synchronized (directory) {
+            written = point();
         }
     }
 

@@ -3,7 +3,8 @@ package dev.pando.runtime.statemachine.offline;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
-import dev.pando.backup.BackupReader;
+import dev.pando.backup.ContentReader;
+import dev.pando.core.Ready;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
@@ -30,6 +31,7 @@ import dev.pando.runtime.statemachine.instance.MachineUse;
 import dev.pando.runtime.statemachine.instance.PendingCheckpoint;
 import dev.pando.runtime.statemachine.instance.StoreContext;
 import dev.pando.runtime.statemachine.lifecycle.InitialFiles;
+import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
@@ -53,12 +55,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Computes the state at the end of a backup without running a member: restores the backup's snapshot into new instances
  * of the state machines, and applies its entries at their original indexes. Where a member would halt, the replay
- * fails. Runs on the thread that starts the member.
+ * fails. A recovery passes a member's own files in place of a backup. Runs on the caller's thread.
  */
-public final class BackupReplay {
+public final class BackupReplay implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
-    private final BackupReader.Source source;
+    private final ReplaySource source;
     private final MachineDirectories directories;
     private final int level;
     private final CallTracker calls = CallTracker.onCallerThread();
@@ -76,18 +78,14 @@ public final class BackupReplay {
     private ResultCache results = new ResultCache();
     private boolean hasEventSnapshot;
 
-    public BackupReplay(
-            BackupReader.Source source,
-            BackupReader.Summary summary,
-            RaftOptions options,
-            MachineDirectories directories) {
+    public BackupReplay(ReplaySource source, RaftOptions options, MachineDirectories directories) {
         this.directories = directories;
-        this.level = summary.level();
+        this.level = source.level();
         this.source = source;
         this.options = options;
         this.ignoresRawEntries =
-                !summary.machines().isEmpty() && !options.machines().isEmpty();
-        summary.machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
+                !source.machines().isEmpty() && !options.machines().isEmpty();
+        source.machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
     }
 
     /** @throws InvalidDataException if the backup's state cannot be computed, or cannot be stored as a snapshot */
@@ -99,7 +97,7 @@ public final class BackupReplay {
                 contexts.put(spec.type().id(), context);
             }
         }
-        try (BackupReader reader = BackupReader.open(source)) {
+        try (ContentReader reader = source.opener().open()) {
             if (reader.snapshot().index() > 0) {
                 restore(reader);
             }
@@ -127,6 +125,7 @@ public final class BackupReplay {
     }
 
     /** Closes the instances, and deletes their directories. */
+    @Override
     public void close() throws IOException {
         for (HostedMachine<?, ?> machine : machines.values()) {
             try {
@@ -172,7 +171,7 @@ public final class BackupReplay {
     private List<Request> findSkips() throws IOException {
         long snapshotIndex;
         TreeMap<Long, Request> requests = new TreeMap<>();
-        try (BackupReader reader = BackupReader.open(source)) {
+        try (ContentReader reader = source.opener().open()) {
             snapshotIndex = reader.snapshot().index();
             for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
                 if (entry.machine() == OperatorEntries.MACHINE
@@ -199,14 +198,14 @@ public final class BackupReplay {
     private void checkIsInSnapshot(Request request) {
         if (!skips.contains(request.payload())) {
             throw failure("its snapshot includes entry " + OperatorEntries.targetIndex(request.payload())
-                    + ", which an operator later skipped or postponed. Use a backup of another member.");
+                    + ", which an operator later skipped or postponed. Use the data of another member.");
         }
     }
 
     /** A request to skip an entry or postpone a deadline. */
     private record Request(ByteBuffer payload, long timeMs) {}
 
-    private void restore(BackupReader reader) throws IOException {
+    private void restore(ContentReader reader) throws IOException {
         long index = reader.snapshot().index();
         SnapshotArchive archive = new SnapshotArchive(reader.snapshotContent());
         Map<Integer, Path> targets = new TreeMap<>();
@@ -221,7 +220,7 @@ public final class BackupReplay {
         hasEventSnapshot = !in.hasStateMachines();
         if (hasEventSnapshot) {
             if (!options.machines().isEmpty()) {
-                throw failure("its snapshot is of a raw log. Restore it without state machines.");
+                throw failure("its snapshot is of a raw log. Register no state machines.");
             }
             return;
         }
@@ -267,8 +266,8 @@ public final class BackupReplay {
             record(entry, outcome.encode(SkipRegistry.TYPE.results()));
         } else if (entry.kind() == EntryKind.DATA && !ignoresRawEntries) {
             throw failure("entry " + entry.index() + " is a raw entry, and a log cannot have a gap after it."
-                    + " Restore the backup without advancing the index. To advance it then, cover the whole log with"
-                    + " Log.compact, make a new backup, and restore that.");
+                    + " Continue without advancing the index. To advance it then, cover the whole log with"
+                    + " Log.compact, " + source.purpose().repeat + ".");
         }
         state.apply(Entries.runsOf(List.of(entry))[0]);
         if (entry.kind() == EntryKind.CONFIG) {
@@ -319,9 +318,7 @@ public final class BackupReplay {
         CatalogEntry entry = catalog.get(id);
         throw failure("it uses the state machine " + (entry == null ? description : "'" + entry.name() + "'")
                 + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
-                + ". Register the same state machines as in the original cluster. The CLI can register maps,"
-                + " lock tables, queues and counters (--map, --locks, --queue, --counter);"
-                + " restore anything else from the application, with RaftOptions.restore.");
+                + ". Register the same state machines as in the original cluster. " + source.purpose().whereToRegister);
     }
 
     private @Nullable HostedMachine<?, ?> createIfRegistered(int id) {
@@ -367,8 +364,8 @@ public final class BackupReplay {
     private InvalidDataException machineFailed(HostedMachine<?, ?> machine, String task, Throwable cause) {
         HostedMachine.rethrowFatal(cause);
         String reason = "state machine " + machine.type().name() + " failed to " + task + ": "
-                + cause + ". Correct the state machine. Alternatively, restore the backup without advancing"
-                + " the index, end the halt as the status says, and make a new backup.";
+                + cause + ". Correct the state machine. Alternatively, continue without advancing"
+                + " the index, end the halt as the status says, " + source.purpose().repeat + ".";
         return new InvalidDataException(message(reason), cause);
     }
 
@@ -377,7 +374,8 @@ public final class BackupReplay {
     }
 
     private String message(String reason) {
-        return source.name() + " cannot be restored with an advanced index, because " + reason;
+        return source.name() + " cannot be " + source.purpose().participle + " with an advanced index, because "
+                + reason;
     }
 
     /**
@@ -408,13 +406,17 @@ public final class BackupReplay {
         return new SnapshotPoint(index, last.term(), last.timeMs(), last.configuration(), last.removed());
     }
 
-    /** Stores the state as a snapshot that covers the log up to a later index. */
-    public void writeTo(FileSnapshotStore store, long index) throws IOException {
+    /** Stores the state as a snapshot that covers the log up to a later index, and begins the log after that. */
+    public void writeTo(LogStore store, long index) throws IOException {
         boolean hasFiles = machines.values().stream().anyMatch(machine -> machine.takesCheckpointsAt(level));
-        try (FileSnapshotWriter writer = store.create(pointAt(index), hasFiles)) {
+        SnapshotPoint point = pointAt(index);
+        FileSnapshotStore snapshots = FileSnapshotStore.of(store);
+        try (FileSnapshotWriter writer = snapshots.create(point, hasFiles)) {
             writeTo(writer);
             writer.finish();
         }
+        snapshots.allowRestartAfterCurrent();
+        store.write(List.of(new Ready.Persist(null, point, 0, List.of(), index)));
     }
 
     private void writeTo(FileSnapshotWriter writer) throws IOException {
@@ -448,13 +450,13 @@ public final class BackupReplay {
         } catch (Exception | Error e) {
             HostedMachine.rethrowFatal(e);
             String reason = "state machine " + machine.type().name() + " failed to write its snapshot: " + e
-                    + ". Correct the state machine, empty the data directory, and restore again.";
+                    + ". Correct the state machine, " + source.purpose().retry + ".";
             throw new InvalidDataException(message(reason), e);
         }
     }
 
     private void copyEvents(SnapshotStore.Writer writer) throws IOException {
-        try (BackupReader reader = BackupReader.open(source)) {
+        try (ContentReader reader = source.opener().open()) {
             SnapshotCodec.Input in = new SnapshotCodec.Input(
                     reader.snapshotContent(), reader.snapshot().index());
             SnapshotCodec.copyEvents(in, writer, state.sessions());

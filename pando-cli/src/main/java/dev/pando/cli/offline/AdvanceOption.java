@@ -1,0 +1,124 @@
+package dev.pando.cli.offline;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.Recovery;
+import dev.pando.cli.support.Recipe;
+import dev.pando.cli.support.TerminalText;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** The option {@code --advance-index} of {@code pando recover}, and what the plan says about it. */
+final class AdvanceOption {
+    /** The recipes whose versions or tokens are log indexes. */
+    private static final Set<String> INDEX_KINDS = Set.of(Recipe.MAP.kind, Recipe.LOCKS.kind, Recipe.QUEUE.kind);
+
+    private static final int MAX_NAMES = 5;
+
+    @Option(
+            names = "--advance-index",
+            paramLabel = "N",
+            description = "Skip N indexes after the last one, so that fencing tokens and map versions never fall."
+                    + " Choose more than the old cluster can have written since, such as 1000000000.")
+    private long indexes;
+
+    boolean isGiven() {
+        return indexes != 0;
+    }
+
+    static List<CatalogEntry> machinesOf(Recovery recovery) {
+        return recovery instanceof LocalRecovery local ? local.machines() : List.of();
+    }
+
+    /** Registers the recipes that the data lists, so that the command needs no {@code --map} or {@code --locks}. */
+    void applyTo(Recovery recovery) {
+        if (!isGiven()) {
+            return;
+        }
+        recovery.advanceIndexBy(indexes);
+        if (recovery instanceof LocalRecovery local) {
+            local.useMachinesOf(recipesOf(local.machines()));
+        }
+    }
+
+    private static RaftOptions recipesOf(List<CatalogEntry> machines) {
+        RaftOptions options = Raft.options();
+        for (CatalogEntry machine : machines) {
+            Optional<Recipe> recipe = Recipe.ofKind(machine.kind());
+            if (recipe.isPresent() && !machine.isRetired()) {
+                options = recipe.get().register(options, machine.name());
+            }
+        }
+        return options;
+    }
+
+    /** Returns the plan's lines for the data of one member. */
+    List<String> explain(List<CatalogEntry> machines) {
+        if (isGiven()) {
+            return List.of("skips " + indexes + " indexes, so that new versions and fencing tokens are higher than"
+                    + " those of the lost entries");
+        }
+        List<String> names = needAdvance(machines);
+        boolean hasOwnMachines = machines.stream()
+                .anyMatch(machine ->
+                        !machine.isRetired() && Recipe.ofKind(machine.kind()).isEmpty());
+        String remedy = hasOwnMachines
+                ? "recover from the application, with Recovery.advanceIndexBy"
+                : "add --advance-index 1000000000";
+        if (!names.isEmpty()) {
+            return List.of("the versions and fencing tokens of " + listOf(names) + " are log indexes, and those of the"
+                    + " lost entries would be issued again: " + remedy);
+        }
+        return hasOwnMachines
+                ? List.of("the indexes of the lost entries would be used again; if your application uses them as"
+                        + " versions or fencing tokens, " + remedy)
+                : List.of();
+    }
+
+    /** Returns the plan's lines for the groups of a host. */
+    List<String> explain(HostRecovery plan) {
+        List<CatalogEntry> machines = plan.outcomes().values().stream()
+                .filter(outcome -> outcome.action() == HostRecovery.Action.RECOVER)
+                .flatMap(outcome -> outcome.members().machines().stream())
+                .toList();
+        List<String> lines = new ArrayList<>();
+        if (plan.count(HostRecovery.Action.RECOVER) > 0) {
+            lines.addAll(explain(machines));
+        }
+        if (isGiven()
+                && plan.count(HostRecovery.Action.RECOVER) < plan.outcomes().size()) {
+            lines.add("--advance-index applies only to the groups whose action is recover; the others skip no index");
+        }
+        return lines;
+    }
+
+    /** @param applies false for a group that this run does not recover */
+    void addTo(ObjectNode node, List<CatalogEntry> machines, boolean applies) {
+        needAdvance(machines).forEach(node.putArray("needAdvance")::add);
+        node.put("advanceIndexBy", applies ? indexes : 0);
+    }
+
+    private static List<String> needAdvance(List<CatalogEntry> machines) {
+        return machines.stream()
+                .filter(machine -> !machine.isRetired() && INDEX_KINDS.contains(machine.kind()))
+                .map(CatalogEntry::name)
+                .distinct()
+                .toList();
+    }
+
+    private static String listOf(List<String> names) {
+        String first = names.stream()
+                .limit(MAX_NAMES)
+                .map(name -> "'" + TerminalText.escape(name) + "'")
+                .collect(Collectors.joining(", "));
+        return names.size() > MAX_NAMES ? first + " and others" : first;
+    }
+}

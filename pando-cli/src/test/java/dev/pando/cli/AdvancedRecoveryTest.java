@@ -1,0 +1,132 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Host;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.recipes.ReplicatedCounter;
+import dev.pando.recipes.ReplicatedLock;
+import dev.pando.recipes.ReplicatedMap;
+import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.ReservedPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code pando recover --advance-index} on real data, without the flags that register the recipes. */
+@Tag("real-clock")
+@Tag("extended")
+final class AdvancedRecoveryTest {
+    private static final long ADVANCE = 1_000_000_000;
+    private static final String ADVANCE_FLAG = "--advance-index=" + ADVANCE;
+    private static final RaftOptions RECIPES =
+            ReplicatedLock.register(ReplicatedMap.register(Raft.options(), "data"), "locks");
+
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
+    @TempDir
+    Path dir;
+
+    private final Cli cli = new Cli(PandoFacade.PANDO);
+
+    private Path data() {
+        return dir.resolve("data");
+    }
+
+    private int recover(String... flags) {
+        return cli.run(Stream.concat(Stream.of("recover", "--data", data().toString()), Stream.of(flags))
+                .toArray(String[]::new));
+    }
+
+    private static void assertKeepsTheDataAndIssuesHighTokens(Member member) {
+        ReplicatedMap map = ReplicatedMap.of(member, "data");
+        assertThat(map.get("key")).isPresent();
+        assertThat(map.put("key", new byte[2])).isGreaterThan(ADVANCE);
+        assertThat(ReplicatedLock.of(member, "locks")
+                        .tryLock("job", "me", Duration.ofMinutes(1))
+                        .holder()
+                        .token())
+                .isGreaterThan(ADVANCE);
+    }
+
+    @Test
+    void planNamesTheRecipesThatNeedTheOptionAndTheOptionRaisesTheirTokens() {
+        String address = ports.address();
+        try (Member member = RECIPES.dataDir(data()).start(address)) {
+            ReplicatedMap.of(member, "data").put("key", new byte[1]);
+        }
+
+        assertThat(recover()).isZero();
+        assertThat(cli.out()).contains("tokens of 'data', 'locks' are log indexes", "add --advance-index 1000000000");
+        assertThat(recover("--json", ADVANCE_FLAG)).isZero();
+        assertThat(cli.out()).contains("\"needAdvance\":[\"data\",\"locks\"],\"advanceIndexBy\":1000000000");
+        assertThat(recover(ADVANCE_FLAG, "--give-up-old", "--yes")).isZero();
+
+        try (Member member = RECIPES.dataDir(data()).resume(address)) {
+            assertKeepsTheDataAndIssuesHighTokens(member);
+        }
+    }
+
+    @Test
+    void planForACounterDoesNotAskForTheOption() {
+        try (Member member = ReplicatedCounter.register(Raft.options(), "ids")
+                .dataDir(data())
+                .start(":0")) {
+            ReplicatedCounter.of(member, "ids").add(1);
+        }
+
+        assertThat(recover()).isZero();
+
+        assertThat(cli.out()).doesNotContain("advance");
+    }
+
+    @Test
+    void rawLogAndANegativeNumberAreRejectedEvenInThePlan() {
+        try (Member member = Raft.options().dataDir(data()).start(":0")) {
+            member.log().append(new byte[1]);
+        }
+
+        assertThat(recover(ADVANCE_FLAG)).isOne();
+        assertThat(cli.err()).contains("is a raw entry");
+        assertThat(recover(ADVANCE_FLAG, "--yes")).isOne();
+        assertThat(recover("--advance-index=-1", "--yes")).isEqualTo(2);
+        assertThat(dir.resolve("data.before-recovery")).doesNotExist();
+    }
+
+    @Test
+    void groupsThatAHostRecoversAreAdvanced() {
+        String address = ports.address();
+        String lost = ports.address();
+        try (Host survivor = host(data(), address);
+                Host other = host(dir.resolve("lost"), lost)) {
+            ReplicatedMap.of(survivor.start("shared"), "data").put("key", new byte[1]);
+            other.join("shared", address);
+            survivor.start("alone");
+        }
+
+        assertThat(recover("--lost", lost)).isZero();
+        assertThat(cli.out()).contains("add --advance-index");
+        assertThat(recover("--lost", lost, ADVANCE_FLAG, "--give-up-old", "--yes"))
+                .isZero();
+        assertThat(cli.out()).contains("skips 1000000000 indexes", "the others skip no index");
+
+        try (Host survivor = host(data(), address)) {
+            assertKeepsTheDataAndIssuesHighTokens(survivor.resume("shared"));
+        }
+    }
+
+    private static Host host(Path directory, String address) {
+        return Raft.options()
+                .dataDir(directory)
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .host(address, group -> RECIPES);
+    }
+}

@@ -1,0 +1,59 @@
+package dev.pando.runtime.statemachine.offline;
+
+import dev.pando.backup.BackupReader;
+import dev.pando.backup.ContentReader;
+import dev.pando.core.membership.CatalogEntry;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The data whose index is to be advanced.
+ *
+ * @param name the backup or the data directory, for messages
+ * @param level the protocol level that the log has reached
+ * @param machines the latest catalog of state machines
+ */
+public record ReplaySource(Purpose purpose, String name, int level, List<CatalogEntry> machines, Opener opener) {
+    /** Opens the data at its beginning. May be called more than once. */
+    public interface Opener {
+        ContentReader open() throws IOException;
+    }
+
+    /** The operation that advances the index, with the words for it in an error message. */
+    public enum Purpose {
+        RESTORE(
+                "restored",
+                "make a new backup, and restore that",
+                "empty the data directory, and restore again",
+                "The CLI can register maps, lock tables, queues and counters (--map, --locks, --queue, --counter);"
+                        + " restore anything else from the application, with RaftOptions.restore."),
+        RECOVERY(
+                "recovered",
+                "stop the member, and recover it again",
+                "and run the recovery again",
+                "The CLI has only maps, lock tables, queues and counters; recover anything else from the application,"
+                        + " with RaftOptions.recovery and Recovery.advanceIndexBy.");
+
+        final String participle;
+
+        /** How to advance the index later, once the operation has succeeded without that. */
+        final String repeat;
+
+        /** How to retry after a failure that came while the data was being written. */
+        final String retry;
+
+        final String whereToRegister;
+
+        Purpose(String participle, String repeat, String retry, String whereToRegister) {
+            this.participle = participle;
+            this.repeat = repeat;
+            this.retry = retry;
+            this.whereToRegister = whereToRegister;
+        }
+    }
+
+    public static ReplaySource of(BackupReader.Source backup, BackupReader.Summary summary) {
+        return new ReplaySource(
+                Purpose.RESTORE, backup.name(), summary.level(), summary.machines(), () -> BackupReader.open(backup));
+    }
+}

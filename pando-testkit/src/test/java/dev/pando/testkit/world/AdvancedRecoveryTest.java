@@ -1,0 +1,152 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.InvalidDataException;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftException;
+import dev.pando.RaftOptions;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Recovers a member's data with an advanced index. The data has a snapshot and later commands, whose total is "3". */
+@Tag("extended")
+final class AdvancedRecoveryTest {
+    private static final long ADVANCE = 1_000_000_000;
+    private static final RaftOptions APPLICATION = Build.USUAL.apply(Raft.options());
+
+    private static final class Survivor extends BuildsScenario {
+        private final ClusterId oldCluster = member(first).status().cluster();
+
+        Survivor() {
+            cluster.await(submit(first, A, "1"));
+            cluster.await(member(first).compactAsync());
+            cluster.await(submit(first, A, "22"));
+        }
+
+        Survivor stopAll() {
+            all.forEach(SimulatedMachine::crash);
+            return this;
+        }
+
+        void recover(RaftOptions application, int seed) {
+            Path data = Path.of("/" + first.host());
+            try (LocalRecovery recovery =
+                    LocalRecovery.open(first.disk(), new SeededRandom(seed), data, ProtocolLevel.HIGHEST)) {
+                recovery.useMachinesOf(application);
+                recovery.advanceIndexBy(ADVANCE);
+                recovery.run();
+            }
+        }
+
+        /** Returns whether the recovery has finished before the disk died. */
+        boolean recoverUntilStep(int step) {
+            first.disk().dieAtOperation(step);
+            try {
+                recover(APPLICATION, step);
+            } catch (RaftException e) {
+                assertThat(first.disk().isDead()).as(e.getMessage()).isTrue();
+            }
+            boolean isDone = !first.disk().isDead();
+            first.disk().crash(step);
+            return isDone;
+        }
+
+        Member resume() {
+            assertThat(first.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
+            cluster.runFor(3_000);
+            return member(first);
+        }
+
+        void assertServesBeyondTheSkippedIndexes() {
+            assertThat(resume().status().commitIndex()).isGreaterThan(ADVANCE);
+            assertThat(cluster.await(submit(first, A, "4"))).isEqualTo("4");
+        }
+    }
+
+    @Test
+    void newClusterKeepsTheStateAndGrowsAndStopsTheOldMembers() {
+        Survivor survivor = new Survivor().stopAll();
+
+        survivor.recover(APPLICATION, /* seed= */ 1);
+
+        survivor.assertServesBeyondTheSkippedIndexes();
+        SimulatedMachine joiner = survivor.join(Build.USUAL, /* isReplica= */ false);
+        assertThat(survivor.cluster.await(read(joiner, A))).isEqualTo("4");
+        survivor.second.start(MemberBootstrap.Intent.RESUME, List.of());
+        survivor.cluster.runFor(10_000);
+        assertThat(survivor.second.member()).isNull();
+    }
+
+    @Test
+    void missingStateMachineChangesNothing() {
+        Survivor survivor = new Survivor().stopAll();
+        long usedBytes = survivor.first.disk().used();
+
+        assertThatThrownBy(() -> survivor.recover(Raft.options(), /* seed= */ 1))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContainingAll("cannot be recovered with an advanced index", "'a'", "advanceIndexBy");
+
+        assertThat(survivor.first.disk().used()).isEqualTo(usedBytes);
+        assertThat(survivor.resume().status().cluster()).isEqualTo(survivor.oldCluster);
+    }
+
+    @Test
+    void haltChangesNothingAndNeverAdvisesToEmptyTheDirectory() {
+        Survivor survivor = new Survivor();
+        survivor.haltWithPoison();
+        survivor.stopAll();
+
+        assertThatThrownBy(() -> survivor.recover(APPLICATION, /* seed= */ 1))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("recover it again")
+                .hasMessageNotContainingAny("backup", "empty");
+
+        assertThat(survivor.resume().status().cluster()).isEqualTo(survivor.oldCluster);
+    }
+
+    @Test
+    @Tag("slow")
+    void afterACrashAtAnyStepTheMemberLeadsOnlyAnAdvancedClusterAndTheRecoveryCanBeRepeated() {
+        List<String> outcomes = new ArrayList<>();
+        for (int step = 1; !outcomes.contains("done"); step++) {
+            outcomes.add(outcomeOfCrashAt(step));
+        }
+
+        assertThat(outcomes.stream().distinct())
+                .containsExactly("waits in the old cluster", "waits in a new cluster", "leads", "done");
+    }
+
+    private static String outcomeOfCrashAt(int step) {
+        Survivor survivor = new Survivor().stopAll();
+        if (survivor.recoverUntilStep(step)) {
+            return "done";
+        }
+        Member member = survivor.resume();
+        boolean leads = member.term().leader().isPresent();
+        boolean isOld = member.status().cluster().equals(survivor.oldCluster);
+        assertThat(!leads || member.status().commitIndex() > ADVANCE)
+                .as("step %d", step)
+                .isTrue();
+
+        survivor.stopAll().recover(APPLICATION, -step);
+        survivor.assertServesBeyondTheSkippedIndexes();
+        if (leads) {
+            return "leads";
+        }
+        return isOld ? "waits in the old cluster" : "waits in a new cluster";
+    }
+}
