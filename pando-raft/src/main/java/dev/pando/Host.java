@@ -124,6 +124,17 @@ public interface Host extends AutoCloseable {
     HostStatus status();
 
     /**
+     * Returns whether the host should receive requests, and a rollout may go on to the next host. A host is not ready if
+     * it has stopped or is fenced, or if most of its replicas have failed, have halted, or have restarted and are not
+     * confirmed yet. This call sends no request and wakes no idle group, but visits every replica.
+     *
+     * @since 0.6
+     */
+    default Readiness readiness() {
+        return closed().isDone() ? new Readiness(Readiness.State.STOPPED, "The host has stopped.") : Readiness.READY;
+    }
+
+    /**
      * Returns the fleet as this host last saw it; empty if the host is standalone. This call sends no request.
      *
      * @since 0.3

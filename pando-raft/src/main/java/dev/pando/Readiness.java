@@ -3,7 +3,7 @@ package dev.pando;
 import java.util.Objects;
 
 /**
- * Whether a member can serve commands and reads now. See {@link Member#readiness}.
+ * Whether a member or a host can serve commands and reads now. See {@link Member#readiness} and {@link Host#readiness}.
  *
  * @param state {@link State#READY}, or the first of the other states that applies
  * @param reason a human-readable reason why the member is not ready, or empty if it is ready
@@ -41,6 +41,7 @@ public record Readiness(State state, String reason) {
         /**
          * The member has yet to apply committed entries. A backlog that the other members share does not count. After a
          * restart, the member also has this state until another voter has confirmed the results that it has replayed.
+         * If they are in dispute, it keeps this state while another full voter serves.
          */
         CATCHING_UP,
         /**

@@ -208,8 +208,8 @@ class HostRoutesTest {
 
             assertThat(problem(client.get("/health/ready"))).isEqualTo("503 not-ready");
             assertThat(detail(client.get("/health/ready")))
-                    .isEqualTo("3 of this host's 4 replica(s) have failed. The host's log and /groups?trouble=true give"
-                            + " the causes.");
+                    .isEqualTo("Of this host's 4 replica(s), 3 have failed or halted, and 0 have restarted and are not"
+                            + " confirmed yet. The host's log and /groups?trouble=true give the causes.");
             assertThat(client.get("/health/live").status()).isEqualTo(200);
 
             broken.clear();
@@ -344,7 +344,7 @@ class HostRoutesTest {
     }
 
     @Test
-    void aLostReplicaShowsInTheGroupsThatThisHostLeads() {
+    void aLostReplicaShowsOnTheLeadersHost() {
         try (ServedHosts hosts = new ServedHosts(dir, 3, 1)) {
             CompletableFuture<MemberEvent> noticed = new CompletableFuture<>();
             Member.Subscription unused = hosts.create("g", 0, 1, 2).onEvent(event -> {

@@ -58,8 +58,24 @@ final class DivergenceMutants {
             Mutant.of(
                             "alarm-comes-after-readiness",
                             "A member with a faulty release is ready until the comparison, so the rollout goes on.",
-                            RAFT.edit("runtime/node/ReadinessCheck", "components.isReplaying() ?", "false ?"))
+                            RAFT.edit("runtime/node/ReadinessCheck", "!isLastResort(seen) ?", "false ?"))
                     .simulatedIn(SimulationMode.WITNESS_ROLLOUTS),
+            Mutant.of(
+                    "alarm-faulty-replays-confirm-each-other",
+                    "A member whose replay is in dispute confirms another member with the same faulty release.",
+                    RAFT.edit("runtime/divergence/MachineComparison", "electorate.mayConfirm(voter.id())", "true")),
+            Mutant.of(
+                    "alarm-faulty-replays-outvote-the-original",
+                    "Two members that replay with a faulty release halt the one that has not restarted.",
+                    RAFT.edit("runtime/divergence/Electorate", "hasEqualStanding &&", "")),
+            Mutant.of(
+                    "alarm-contradicted-member-serves-clients",
+                    "A member that is unready because of its replay still gives clients its results.",
+                    RAFT.edit("runtime/node/PacketRouter", "components.readiness.isSteppingAside()", "false")),
+            Mutant.of(
+                    "alarm-host-is-ready-before-its-replays",
+                    "A host passes its probe before its replicas are confirmed, so a faulty rollout goes on.",
+                    RAFT.edit("host/runtime/HostReadiness", "2 * (broken + unconfirmed)", "2 * broken")),
             Mutant.of(
                     "alarm-replay-is-confirmed-in-part",
                     "A voter confirms a replay although it has never applied the command that differs.",

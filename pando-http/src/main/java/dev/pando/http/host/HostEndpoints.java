@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Host;
 import dev.pando.HostedGroup;
+import dev.pando.Readiness;
 import dev.pando.Status.MemberStatus;
 import dev.pando.http.json.Json;
 import dev.pando.http.problem.Problem;
@@ -53,32 +54,13 @@ final class HostEndpoints {
         exchange.respond(Json.object().put("status", "live"));
     }
 
-    /**
-     * One group's trouble must not take the host away from the others, but wrong options must stop a rolling update. The
-     * endpoint needs no authentication, so it withholds the causes, which name groups and files.
-     */
     private void ready(Exchange exchange) {
         checkRunning();
-        if (isFenced()) {
-            throw new ProblemException(Problem.NOT_READY, "The host is fenced. Its log and /fleet give the cause.");
-        }
-        List<HostedGroup> all = host.groups();
-        long failed = all.stream()
-                .filter(group -> group.state() == HostedGroup.State.FAILED)
-                .count();
-        if (2 * failed > all.size()) {
-            throw new ProblemException(
-                    Problem.NOT_READY,
-                    failed + " of this host's " + all.size() + " replica(s) have failed. The host's log and"
-                            + " /groups?trouble=true give the causes.");
+        Readiness readiness = host.readiness();
+        if (!readiness.isReady()) {
+            throw new ProblemException(Problem.NOT_READY, readiness.reason());
         }
         exchange.respond(Json.object().put("status", "ready"));
-    }
-
-    /** The status reads every running member, and a fenced host has none. */
-    private boolean isFenced() {
-        return host.groups().stream().noneMatch(group -> group.state() == HostedGroup.State.RUNNING)
-                && host.status().recovery().isFenced();
     }
 
     private void checkRunning() {

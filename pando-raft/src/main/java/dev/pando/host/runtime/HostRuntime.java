@@ -6,6 +6,7 @@ import dev.pando.HostStatus;
 import dev.pando.HostedGroup;
 import dev.pando.JoinException;
 import dev.pando.RaftOptions;
+import dev.pando.Readiness;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.mux.Multiplexer;
 import dev.pando.internal.Failures;
@@ -177,6 +178,14 @@ public final class HostRuntime {
 
     public HostStatus status() {
         return HostSummary.of(resources, replicas);
+    }
+
+    /** See {@link dev.pando.Host#readiness}. Called by any thread. */
+    public Readiness readiness() {
+        List<ReplicaView> views = replicas.viewsAfter("").toList();
+        boolean runsNone = views.stream().allMatch(view -> view.member() == null); // as on any fenced host
+        boolean isFenced = runsNone && resources.fleet.recoveryState(views).isFenced();
+        return isFenced ? HostReadiness.FENCED : HostReadiness.of(views);
     }
 
     /** Starts closing the host, and returns {@link #closed}. */

@@ -11,6 +11,7 @@ import dev.pando.Member;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.Readiness;
 import dev.pando.access.AccessControl;
 import dev.pando.access.AccessControlled;
 import dev.pando.access.ControlledServers;
@@ -201,6 +202,11 @@ public final class LocalHost implements Host, AccessControlled {
     @Override
     public HostStatus status() {
         return runtime.status();
+    }
+
+    @Override
+    public Readiness readiness() {
+        return closed.isDone() ? Host.super.readiness() : runtime.readiness();
     }
 
     @Override

@@ -155,6 +155,21 @@ public final class DivergenceAlarm {
                 .anyMatch(dispute -> isVoterThatMayBeRight(dispute.peer()));
     }
 
+    /** Returns the members whose results differ from another's, where neither of the two is outvoted. */
+    Set<MemberId> membersInDispute() {
+        List<Dispute> all = disputes();
+        Set<MemberId> members = new TreeSet<>();
+        for (Dispute dispute : all) {
+            boolean isDecided =
+                    all.stream().anyMatch(each -> each.outvotes(dispute.holder()) || each.outvotes(dispute.peer()));
+            if (!isDecided) {
+                members.add(dispute.holder());
+                members.add(dispute.peer());
+            }
+        }
+        return members;
+    }
+
     private boolean isVoterThatMayBeRight(MemberId member) {
         boolean admitsWrongState = PeerReport.valueIn(poller.of(member), PeerReport.WRONG_STATE);
         boolean isOutvoted = stored.stream().anyMatch(dispute -> dispute.outvotes(member));

@@ -48,6 +48,7 @@ public final class DivergenceDetector {
     private final Machines instances;
     private final CatchUp catchUp;
     private final DivergenceAlarm alarm;
+    private final OtherVoters otherVoters;
 
     // Used on the node's loop.
     private final List<Addressed> received = new ArrayList<>();
@@ -56,7 +57,7 @@ public final class DivergenceDetector {
     private boolean isRoundRunning;
 
     /**
-     * Whether the member has started with a log, and is not ready yet. See {@link #isReplaying}. Read by any thread.
+     * Whether the member has started with a log, and its results are unconfirmed. See {@link #isReplaying}. Read by any thread.
      */
     private volatile boolean isReplaying;
 
@@ -101,12 +102,16 @@ public final class DivergenceDetector {
     private record Addressed(MemberId member, Packet.Checksums packet) {}
 
     private record RoundInput(
-            Configuration configuration,
+            Electorate electorate,
             List<Addressed> received,
             List<MemberId> reconnected,
             List<MemberId> ready,
             Map<MemberId, Long> replacedIndexes,
-            boolean isOverdue) {}
+            boolean isOverdue) {
+        Configuration configuration() {
+            return electorate.configuration();
+        }
+    }
 
     private record RoundOutput(
             List<Addressed> toSend,
@@ -129,8 +134,10 @@ public final class DivergenceDetector {
             NodeMonitor monitor,
             Machines instances,
             DivergenceAlarm alarm,
+            OtherVoters otherVoters,
             CatchUp catchUp) {
         this.alarm = alarm;
+        this.otherVoters = otherVoters;
         this.catchUp = catchUp;
         this.node = node;
         this.peers = peers;
@@ -165,16 +172,21 @@ public final class DivergenceDetector {
 
     /**
      * A restarted member may run a faulty release, which would spread if a rollout continued. Such a member is
-     * therefore not ready until another voter has confirmed the results that it has replayed, or none could in time. If
-     * they differ, the member waits until the alarm is settled. Returns whether it still waits. Called by any thread.
+     * therefore <em>replaying</em> until another voter has confirmed the results that it has replayed, or none could in
+     * time. If they differ, it stays so until the alarm is settled. Called by any thread.
      */
     public boolean isReplaying() {
         return isReplaying;
     }
 
+    /** Returns whether the comparison of this member's replay has ended in a dispute. */
+    public boolean isContradicted() {
+        return isReplaying && isConfirmed && alarm.isDisputed();
+    }
+
     /** Returns whether a promotion or this member's readiness waits for a round. */
     public boolean awaitsComparison() {
-        return isComparing() || (isReplaying && !(isConfirmed && alarm.isDisputed()));
+        return isComparing() || (isReplaying && !isContradicted());
     }
 
     /** Starts a round now or at the next tick, because a promotion may be waiting for it. */
@@ -240,7 +252,7 @@ public final class DivergenceDetector {
         isRoundRunning = true;
         settledIndex = isIdle(appliedIndex) ? appliedIndex : -1;
         RoundInput input = new RoundInput(
-                node.configuration(),
+                electorate(),
                 List.copyOf(received),
                 List.copyOf(reconnected),
                 readyMembers(),
@@ -252,6 +264,14 @@ public final class DivergenceDetector {
             RoundOutput output = runRound(input);
             node.loop().execute(() -> finish(output, appliedIndex));
         });
+    }
+
+    private Electorate electorate() {
+        Set<MemberId> confirmed = otherVoters.confirmed();
+        if (isConfirmed && !isReplaying) {
+            confirmed.add(node.self());
+        }
+        return new Electorate(node.configuration(), node.self(), confirmed, alarm.membersInDispute());
     }
 
     private void updateReplaying() {
@@ -337,7 +357,7 @@ public final class DivergenceDetector {
             }
             partlyCompared += machine.isPartlyCompared() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
-            machine.markWrongPeers(input.configuration(), node.self(), input.replacedIndexes());
+            machine.markWrongPeers(input.electorate(), input.replacedIndexes());
             areAllConfirmed &= judge(machine, input);
         }
         return new RoundOutput(
@@ -346,10 +366,9 @@ public final class DivergenceDetector {
 
     /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */
     private boolean judge(MachineComparison machine, RoundInput input) {
-        Configuration configuration = input.configuration();
-        boolean hasSupport = machine.isConfirmed(configuration, node.self());
-        Mismatch wrong = machine.outvoted(
-                configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
+        boolean hasSupport = machine.isConfirmed(input.electorate());
+        boolean isVoter = input.configuration().isVoter(node.self());
+        Mismatch wrong = machine.outvoted(input.electorate(), input.isOverdue() && !hasSupport && !isVoter);
         if (wrong != null) {
             instances.diverged(machine.own(), Divergence.describeOwn(wrong));
         }

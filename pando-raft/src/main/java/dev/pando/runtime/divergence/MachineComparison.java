@@ -2,7 +2,6 @@ package dev.pando.runtime.divergence;
 
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.LogThrottle;
@@ -160,14 +159,16 @@ final class MachineComparison {
     /**
      * Returns whether a voter has the same results for the commands from before the comparison began. A voter that has
      * started from a later snapshot, or has another encoding, compares only a part, so all others must then agree too.
+     * The same holds for a voter that may be wrong itself.
      */
-    boolean isConfirmed(Configuration configuration, MemberId self) {
+    boolean isConfirmed(Electorate electorate) {
         boolean doAllAgree = true;
-        for (Server voter : configuration.voters()) {
+        for (Server voter : electorate.configuration().voters()) {
             PeerComparison peer = peers.get(voter.id());
             if (peer == null || !peer.agreesUpTo(initialIndex)) {
-                doAllAgree &= voter.isWitness() || voter.id().equals(self);
-            } else if (!peer.isPartlyCompared()
+                doAllAgree &= voter.isWitness() || voter.id().equals(electorate.self());
+            } else if (electorate.mayConfirm(voter.id())
+                    && !peer.isPartlyCompared()
                     && peer.hasStartedBy(own.history().first().index())) {
                 return true;
             }
@@ -180,7 +181,8 @@ final class MachineComparison {
      *
      * @param isOneEnough whether a single voter decides, unless another voter shares this member's results
      */
-    @Nullable Mismatch outvoted(Configuration configuration, boolean isOneEnough) {
+    @Nullable Mismatch outvoted(Electorate electorate, boolean isOneEnough) {
+        Configuration configuration = electorate.configuration();
         for (Server voter : configuration.voters()) {
             PeerComparison peer = peers.get(voter.id());
             Mismatch range = peer == null || !peer.isContradicting() ? null : peer.firstMismatch();
@@ -189,7 +191,7 @@ final class MachineComparison {
             }
             boolean decidesAlone =
                     isOneEnough && configuration.voters().stream().noneMatch(other -> agreesOn(other.id(), range));
-            if (decidesAlone || Quorum.isQuorumOfFullVoters(configuration, id -> sidesWith(id, peer))) {
+            if (decidesAlone || electorate.outvotes(id -> sidesWith(id, peer), electorate.self())) {
                 return range;
             }
         }
@@ -200,15 +202,14 @@ final class MachineComparison {
      * Marks the peers that a majority of the voters contradicts, or whose state an operator has replaced. Otherwise
      * such a peer could outvote this member later, together with a voter that replays the log with the same defect.
      */
-    void markWrongPeers(Configuration configuration, MemberId self, Map<MemberId, Long> replacedIndexes) {
+    void markWrongPeers(Electorate electorate, Map<MemberId, Long> replacedIndexes) {
         peers.forEach((member, peer) -> {
             Mismatch range = peer.firstMismatch();
             if (range == null) {
                 return;
             }
             boolean isReplaced = range.toIndex() <= replacedIndexes.getOrDefault(member, 0L);
-            if (isReplaced
-                    || Quorum.isQuorumOfFullVoters(configuration, id -> id.equals(self) || agreesOn(id, range))) {
+            if (isReplaced || electorate.outvotes(id -> id.equals(electorate.self()) || agreesOn(id, range), member)) {
                 peer.markWrong();
             }
         });

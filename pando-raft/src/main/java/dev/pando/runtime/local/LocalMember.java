@@ -296,6 +296,11 @@ public final class LocalMember implements Member, AccessControlled {
         return components.statusPublisher.readiness();
     }
 
+    /** Returns whether this member has restarted, and no voter has confirmed the results that it has replayed. */
+    public boolean isReplaying() {
+        return components.statusPublisher.isReplaying();
+    }
+
     @Override
     public void awaitReady(Duration timeout) {
         loops.guard.check();

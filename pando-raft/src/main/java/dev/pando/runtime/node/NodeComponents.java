@@ -19,6 +19,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.divergence.DivergenceAlarm;
 import dev.pando.runtime.divergence.DivergenceDetector;
+import dev.pando.runtime.divergence.OtherVoters;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.health.VoterChecks;
@@ -151,6 +152,7 @@ public final class NodeComponents {
     final @Nullable WitnessCompaction witnessCompaction;
     final @Nullable WitnessHandover witnessHandover;
     final ReadinessCheck readiness;
+    final OtherVoters otherVoters;
     final @Nullable StateRepair stateRepair;
     final DivergenceAlarm alarm;
     final AlarmRequests alarmRequests;
@@ -187,6 +189,7 @@ public final class NodeComponents {
         poller = new StatusPoller(node, peers);
         health = new ClusterHealth(node, poller, this::machines, writer, resources.diskBudget());
         alarm = new DivergenceAlarm(node, resources.identity(), poller);
+        otherVoters = new OtherVoters(node, poller);
         activation =
                 new ActivationCheck(node, usage, health, alarm::isRaised, member -> isReplaying(member, node.self()));
         versions = new MachineVersions(node, registry, registrations, activation, peers);
@@ -258,7 +261,8 @@ public final class NodeComponents {
         sessionCleanup = new SessionCleanup(node, sessions, machines);
         divergence = machines == null
                 ? null
-                : new DivergenceDetector(node, resources, peers, monitor, machines, alarm, readiness::hasCaughtUpOnce);
+                : new DivergenceDetector(
+                        node, resources, peers, monitor, machines, alarm, otherVoters, readiness::hasCaughtUpOnce);
         stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
         alarmRequests = new AlarmRequests(
                 node, peers, poller, health, requests, alarm, conflictAlarm, machines, () -> pushReport(node));

@@ -24,13 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Routes each received packet to the component that handles it, provided that {@link RemotePrincipal} authorizes the
  * sender. Runs on the node's event loop.
  */
 final class PacketRouter {
+    private static final String STEPPING_ASIDE =
+            "has restarted, and no voter has confirmed the results that it has replayed. The request needs another member.";
+
     private final NodeContext node;
     private final NodeComponents components;
     private final TailServer tails;
@@ -40,8 +42,8 @@ final class PacketRouter {
     private final RequestGate gate;
     private final OpenClientRequests openRequests;
 
-    /** Null unless this member is a witness. */
-    private final @Nullable WitnessGate witness;
+    private final ClientRedirects redirects;
+    private final boolean isWitness;
 
     private final Map<Connection, Client> clients = new LinkedHashMap<>();
 
@@ -59,7 +61,8 @@ final class PacketRouter {
         RequestRoles roles = new RequestRoles(components.registry, components.validator, calls, node.log());
         String group = Objects.requireNonNullElse(resources.environment().groupName(), Permission.NO_GROUP);
         this.gate = new RequestGate(node, access, group, roles);
-        this.witness = node.config().isWitness() ? new WitnessGate(node) : null;
+        this.redirects = new ClientRedirects(node);
+        this.isWitness = node.config().isWitness();
         this.openRequests = new OpenClientRequests(node, access, gate, queries, tails, components.exports);
     }
 
@@ -117,8 +120,12 @@ final class PacketRouter {
             disconnect(client.connection(), packet);
             return;
         }
-        if (witness != null && !WitnessGate.serves(packet)) {
-            witness.redirect(client.connection(), packet);
+        if (isWitness && !WitnessGate.serves(packet)) {
+            redirects.redirect(client.connection(), packet, WitnessGate.REASON);
+            return;
+        }
+        if (components.readiness.isSteppingAside() && ClientRedirects.needsConfirmedState(packet)) {
+            redirects.redirect(client.connection(), packet, STEPPING_ASIDE);
             return;
         }
         openRequests.track(client, packet);
@@ -334,8 +341,7 @@ final class PacketRouter {
     }
 
     private Packet forClient(ClientCaller client, Packet response) {
-        return gate.redact(
-                client, witness == null ? withSlowQueries(client, response) : WitnessGate.adapt(client, response));
+        return gate.redact(client, isWitness ? WitnessGate.adapt(client, response) : withSlowQueries(client, response));
     }
 
     private Packet withSlowQueries(ClientCaller client, Packet response) {

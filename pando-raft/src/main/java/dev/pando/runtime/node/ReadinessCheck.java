@@ -22,6 +22,8 @@ final class ReadinessCheck {
     /** Keeps a short election timeout from turning an ordinary pause into a failed probe. */
     private static final long MIN_TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long NEVER = Long.MAX_VALUE;
+
     private static final Readiness UNCONFIRMED = new Readiness(
             Readiness.State.CATCHING_UP,
             "No other voter has confirmed the results that this member has replayed. If that lasts, they differ, and"
@@ -41,13 +43,14 @@ final class ReadinessCheck {
     /** The cluster's commit index when this member first learned it; 0 once the state machines have reached it. */
     private long firstCommitIndex = Long.MAX_VALUE;
 
-    private volatile LoopState loopState = new LoopState(Readiness.READY, Long.MAX_VALUE);
+    private volatile LoopState loopState = new LoopState(Readiness.READY, Long.MAX_VALUE, NEVER);
 
     /**
      * @param readiness the readiness, leaving aside the state machines and the lag
      * @param requiredIndex the index that the member must apply to be ready
+     * @param aloneSinceNanos since when the member's replay is in dispute while no other voter serves, or {@link #NEVER}
      */
-    private record LoopState(Readiness readiness, long requiredIndex) {}
+    private record LoopState(Readiness readiness, long requiredIndex, long aloneSinceNanos) {}
 
     ReadinessCheck(NodeContext node, NodeComponents components) {
         this.node = node;
@@ -86,12 +89,28 @@ final class ReadinessCheck {
         } else {
             catchUp.reset();
         }
-        loopState = new LoopState(readiness, catchUp.requiredIndex());
+        loopState = new LoopState(readiness, catchUp.requiredIndex(), aloneSinceNanos());
+    }
+
+    private long aloneSinceNanos() {
+        boolean isContradicted = components.divergence != null && components.divergence.isContradicted();
+        if (!isContradicted || components.otherVoters.mayAnotherServe()) {
+            return NEVER;
+        }
+        return Math.min(loopState.aloneSinceNanos, node.loop().nanoTime());
+    }
+
+    /**
+     * Returns whether this member leaves clients to another voter, because its own replay is unconfirmed. Without a
+     * leader it keeps them, so that they learn why the cluster cannot commit. Called on the node's event loop.
+     */
+    boolean isSteppingAside() {
+        return components.isReplaying() && node.core().leader() != null && components.otherVoters.mayAnotherServe();
     }
 
     /** Called on the node's event loop. No update follows. */
     void stopped(String reason) {
-        loopState = new LoopState(new Readiness(Readiness.State.STOPPED, reason), Long.MAX_VALUE);
+        loopState = new LoopState(new Readiness(Readiness.State.STOPPED, reason), Long.MAX_VALUE, NEVER);
     }
 
     /**
@@ -123,7 +142,12 @@ final class ReadinessCheck {
                     "This member is catching up: it has applied the log up to entry " + applied + " of "
                             + seen.requiredIndex + ".");
         }
-        return components.isReplaying() ? UNCONFIRMED : Readiness.READY;
+        return components.isReplaying() && !isLastResort(seen) ? UNCONFIRMED : Readiness.READY;
+    }
+
+    /** Waits out a pause of the other voters, in which a probe would otherwise let a faulty rollout continue. */
+    private boolean isLastResort(LoopState seen) {
+        return seen.aloneSinceNanos != NEVER && node.loop().nanoTime() - seen.aloneSinceNanos >= toleratedNanos;
     }
 
     /** Returns whether the state machines have caught up since the member started. Called on the node's event loop. */

@@ -198,6 +198,11 @@ public final class StatusPublisher {
         return readiness.readiness(appliedIndex);
     }
 
+    /** Returns whether no voter has confirmed the results that this member has replayed. Called by any thread. */
+    public boolean isReplaying() {
+        return components.isReplaying();
+    }
+
     /** Returns a state machine's committed version as of the last tick. May be called from any thread. */
     public int activeVersion(String machine) {
         return loopState.versions.getOrDefault(machine, Versions.NONE).active();
@@ -404,6 +409,7 @@ public final class StatusPublisher {
         if (cluster.obstacle().isEmpty()) {
             availability.onCanCommit();
         }
+        components.otherVoters.onListed(cluster.members());
         readiness.update(cluster.obstacle(), availability.isChangingLeader());
         List<Dispute> disputes = components.alarm.disputes();
         components.monitor.metrics().setDivergedMachines(Alarms.countMachines(disputes));

@@ -7,6 +7,7 @@ import dev.pando.Entry;
 import dev.pando.Listener;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
@@ -384,6 +385,16 @@ final class SimulatedCluster implements SimulatedMachine.Owner {
             throw new AssertionError(failure);
         }
         runUntil(machine::isReady, 120_000, machine + " is ready");
+    }
+
+    /** Returns a new client, which knows one member's address. */
+    ThreadlessClient clientOf(SimulatedMachine via) {
+        List<ThreadlessClient> clients = new ArrayList<>();
+        SeededRandom random = new SeededRandom(machines().size());
+        machine()
+                .startClient((loop, transport) ->
+                        clients.add(new ThreadlessClient(loop, transport, random, List.of(via.address()))));
+        return clients.get(0);
     }
 
     static LocalMember member(SimulatedMachine machine) {

@@ -50,15 +50,6 @@ final class WitnessRoutingTest {
         cluster.runFor(5_000);
     }
 
-    private ThreadlessClient clientOf(SimulatedMachine via) {
-        List<ThreadlessClient> clients = new ArrayList<>();
-        SeededRandom random = new SeededRandom(cluster.machines().size());
-        cluster.machine()
-                .startClient((loop, transport) ->
-                        clients.add(new ThreadlessClient(loop, transport, random, List.of(via.address()))));
-        return clients.get(0);
-    }
-
     @Test
     void theApplicationsCallsFailOnAWitness() {
         Member member = member(witness);
@@ -82,9 +73,10 @@ final class WitnessRoutingTest {
 
     @Test
     void aClientThatKnowsOnlyTheWitnessWritesAndReads() {
-        assertThat(cluster.millisUntil(clientOf(witness).submit(TYPE, 100L))).isLessThan(100);
+        assertThat(cluster.millisUntil(cluster.clientOf(witness).submit(TYPE, 100L)))
+                .isLessThan(100);
         for (Consistency consistency : Consistency.values()) {
-            assertThat(cluster.await(clientOf(witness).read(TYPE, 0L, consistency)))
+            assertThat(cluster.await(cluster.clientOf(witness).read(TYPE, 0L, consistency)))
                     .isEqualTo(100);
         }
     }
@@ -151,7 +143,7 @@ final class WitnessRoutingTest {
 
     @Test
     void commandsSentWhileTheWitnessLeadsAreAppliedOnceInTheNextTerm() {
-        ThreadlessClient withSession = clientOf(full.get(1));
+        ThreadlessClient withSession = cluster.clientOf(full.get(1));
         cluster.await(withSession.submit(TYPE, 0L));
         List<Leadership> announced = new ArrayList<>();
         member(witness).onLeadership(leadership -> leadership.ifPresent(announced::add));
@@ -160,7 +152,7 @@ final class WitnessRoutingTest {
 
         cluster.await(CompletableFuture.allOf(
                 member(behind).machine(TYPE).submitAsync(1L),
-                clientOf(witness).submit(TYPE, 10L),
+                cluster.clientOf(witness).submit(TYPE, 10L),
                 withSession.submit(TYPE, 100L)));
 
         assertThat(cluster.await(withSession.read(TYPE, 0L, Consistency.LINEARIZABLE)))

@@ -1,0 +1,103 @@
+package dev.pando.runtime.divergence;
+
+import dev.pando.Status;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.health.ClusterHealth;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.status.PeerReport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Tells a member how far it can rely on the other full voters, from the states in which the leader lists them. Runs on
+ * the node's event loop.
+ */
+public final class OtherVoters {
+    private static final String CATCHING_UP = "catching-up";
+    private static final String PROBING = "probing";
+
+    /** The state of a voter from which no report has arrived yet. */
+    private static final String UNKNOWN = "unknown";
+
+    /** The states of a voter that serves clients, or that is not known not to. */
+    private static final Set<String> MAY_SERVE = Set.of(ClusterHealth.OK, CATCHING_UP, PROBING, UNKNOWN);
+
+    /** The states of a voter whose results are unconfirmed, or may be. */
+    private static final Set<String> MAY_BE_REPLAYING =
+            Set.of(ClusterHealth.REPLAYING, NodeMonitor.UNREACHABLE, PROBING, UNKNOWN);
+
+    private final NodeContext node;
+    private final StatusPoller poller;
+
+    /** This member's own listing, which has the others' states only while it leads. */
+    private List<Status.MemberStatus> ownListing = List.of();
+
+    public OtherVoters(NodeContext node, StatusPoller poller) {
+        this.node = node;
+        this.poller = poller;
+    }
+
+    /** Called whenever this member lists the members of its cluster. */
+    public void onListed(List<Status.MemberStatus> members) {
+        ownListing = members;
+    }
+
+    /**
+     * Returns false only if no other full voter serves clients. If all are replaying, the leader is the one that serves,
+     * so that the members need not agree on a choice.
+     */
+    public boolean mayAnotherServe() {
+        Map<MemberId, String> states = states();
+        boolean isLeaderReplaying =
+                ClusterHealth.REPLAYING.equals(states.get(node.core().leader()));
+        return isLeaderReplaying || states.values().stream().anyMatch(MAY_SERVE::contains);
+    }
+
+    /** Returns the other full voters that are known not to be replaying. */
+    Set<MemberId> confirmed() {
+        Set<MemberId> confirmed = new TreeSet<>();
+        states().forEach((voter, state) -> {
+            if (!MAY_BE_REPLAYING.contains(state)) {
+                confirmed.add(voter);
+            }
+        });
+        return confirmed;
+    }
+
+    private Map<MemberId, String> states() {
+        Map<MemberId, String> listed = node.isLeader() ? listedHere() : listedByLeader();
+        Map<MemberId, String> states = new HashMap<>();
+        for (Server voter : node.configuration().voters()) {
+            if (!voter.isWitness() && !voter.id().equals(node.self())) {
+                states.put(voter.id(), listed.getOrDefault(voter.id(), UNKNOWN));
+            }
+        }
+        return states;
+    }
+
+    /** Leaves out a responsive follower without a report, because the listing then assumes that it is well. */
+    private Map<MemberId, String> listedHere() {
+        Map<MemberId, String> listed = new HashMap<>();
+        for (Status.MemberStatus member : ownListing) {
+            if (poller.of(member.id()) != null || member.state().equals(NodeMonitor.UNREACHABLE)) {
+                listed.put(member.id(), member.state());
+            }
+        }
+        return listed;
+    }
+
+    private Map<MemberId, String> listedByLeader() {
+        Map<MemberId, String> listed = new HashMap<>();
+        PeerReport leader = poller.ofLeader();
+        if (leader != null) {
+            leader.status().members().forEach(member -> listed.put(member.id(), member.state()));
+        }
+        return listed;
+    }
+}
