@@ -24,6 +24,7 @@ import dev.pando.storage.journal.JournaledDisk;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
@@ -120,6 +121,12 @@ final class ReplicaEnvironment implements Environment {
     @Override
     public boolean isInFleet() {
         return !host.directory.fleet().id().equals(ClusterId.UNKNOWN);
+    }
+
+    /** The metadata group is the source of these addresses, so it cannot learn any from them. */
+    @Override
+    public Collection<String> fleetHosts() {
+        return GroupNames.METADATA.equals(groupName()) ? List.of() : host.fleet.hosts();
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.pando.storage.journal.JournalOptions;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
@@ -104,6 +105,11 @@ public interface Environment extends AutoCloseable {
     /** Whether the member's host belongs to a fleet. */
     default boolean isInFleet() {
         return false;
+    }
+
+    /** Returns the addresses of the hosts to which the member's peers may have moved. May change over time. */
+    default Collection<String> fleetHosts() {
+        return List.of();
     }
 
     Transport transport();

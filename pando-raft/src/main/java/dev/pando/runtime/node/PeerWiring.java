@@ -17,6 +17,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
     @Override
     public int committedLevel() {
         return components.level.committed();
+    }
+
+    @Override
+    public Collection<String> fleetHosts() {
+        return resources.environment().fleetHosts();
     }
 
     @Override

@@ -189,10 +189,14 @@ final class PeerConnection implements ConnectionHandler {
         }
         hints.addAll(peers.hints);
         Configuration configuration = node.configuration();
-        configuration
-                .server(node.self())
-                .filter(self -> !self.address().equals(node.advertised()))
-                .ifPresent(self -> hints.add(self.address()));
+        Server self = configuration.server(node.self()).orElse(null);
+        if (self != null && !self.address().equals(node.advertised())) {
+            // This member has moved. If the peer has moved too, neither configuration leads to the other.
+            hints.add(self.address());
+            peers.connector.fleetHosts().stream()
+                    .filter(address -> !address.equals(node.advertised()) && !isListed(address))
+                    .forEach(hints::add);
+        }
         if (isDisplaced || UnknownAddress.isListedFor(server)) {
             configuration.servers().stream()
                     .filter(other -> !other.equals(server) && !UnknownAddress.isListedFor(other))
@@ -201,6 +205,11 @@ final class PeerConnection implements ConnectionHandler {
                     .forEach(hints::add);
         }
         return List.copyOf(hints);
+    }
+
+    private boolean isListed(String address) {
+        return node.configuration().servers().stream()
+                .anyMatch(listed -> listed.address().equals(address));
     }
 
     void reportedAt(String address) {

@@ -14,6 +14,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,11 @@ public final class PeerConnections implements PeerLinks {
 
         /** Returns the committed protocol level. Members that do not support it may not connect. */
         int committedLevel();
+
+        /** Returns the present addresses of the fleet's hosts; none outside a fleet. */
+        default Collection<String> fleetHosts() {
+            return List.of();
+        }
     }
 
     /** Learns what happens on the connections that this member opens. Called on the node's loop. */
