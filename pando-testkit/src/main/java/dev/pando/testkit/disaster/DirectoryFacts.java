@@ -1,5 +1,6 @@
 package dev.pando.testkit.disaster;
 
+import dev.pando.core.membership.ClusterId;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +24,9 @@ final class DirectoryFacts {
 
     /** The fleet that the directory was last seen in; null before it has entered one. */
     @Nullable FleetFacts fleet;
+
+    /** The fleet that the host reported when it last started a replica of the metadata group; null if none. */
+    @Nullable ClusterId fleetAtMetadataStart;
 
     /** The highest index that the replica of the metadata group has applied. */
     long metadataIndex;

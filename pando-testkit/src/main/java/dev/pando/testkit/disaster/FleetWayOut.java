@@ -82,12 +82,7 @@ final class FleetWayOut {
         site.hosts(OperatedHost::isSupervised).forEach(OperatedHost::start);
         skipHaltedCommands();
         if (!entry.isUp()) {
-            List<OperatedHost> running = site.hosts(OperatedHost::isUp);
-            List<OperatedHost> inFleets = site.hosts(host -> host.isUp() && host.directory.fleet != null);
-            if (inFleets.isEmpty() && !running.isEmpty()) {
-                return true; // only empty hosts are left, so there is no fleet to repair
-            }
-            entry = inFleets.stream().findFirst().orElse(entry);
+            entry = hostsInFleets().stream().findFirst().orElse(entry);
         }
         GroupListing listing = site.await(tools.commands().via(entry).list()).orElse(null);
         if (listing == null) {
@@ -107,6 +102,10 @@ final class FleetWayOut {
             troubles.forEach(this::removeOriginalIfAdvised);
         }
         return false;
+    }
+
+    private List<OperatedHost> hostsInFleets() {
+        return site.hosts(host -> host.isUp() && host.directory.fleet != null);
     }
 
     /**
@@ -206,10 +205,19 @@ final class FleetWayOut {
             case START_HOST -> false; // each host that still exists is running
             case FREE_SPACE -> false;
             case RESTORE -> tools.backups().of(remedy.group()).isPresent();
-            case STOP_HOST, RESTART_HOST, RECOVER_HOST, RECOVER_GROUP, BACKUP ->
-                site.hostAt(remedy.host()).filter(OperatedHost::isSupervised).isPresent();
+            case STOP_HOST -> exists(remedy.host()) && !isLastHost(remedy.host());
+            case RESTART_HOST, RECOVER_HOST, RECOVER_GROUP, BACKUP -> exists(remedy.host());
             default -> true;
         };
+    }
+
+    private boolean exists(String address) {
+        return site.hostAt(address).filter(OperatedHost::isSupervised).isPresent();
+    }
+
+    /** The listing advises stopping a copy only "if the other copy of its data continues", which needs another host. */
+    private boolean isLastHost(String address) {
+        return FleetSite.addresses(hostsInFleets()).equals(List.of(address));
     }
 
     private void apply(Trouble.Remedy remedy) {

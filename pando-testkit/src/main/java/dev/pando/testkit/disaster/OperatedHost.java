@@ -9,6 +9,7 @@ import dev.pando.core.InvariantViolation;
 import dev.pando.core.RaftCore;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.runtime.HostRuntime;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.local.LocalMember;
@@ -205,6 +206,9 @@ final class OperatedHost {
     private final class Callbacks implements SimulatedMachine.Owner, HostObserver {
         @Override
         public CoreObserver replicaStarts(String group) {
+            if (group.equals(GroupNames.METADATA)) {
+                directory.fleetAtMetadataStart = fleet().flatMap(Fleet::id).orElse(null);
+            }
             return new CoreObserver() {
                 @Override
                 public void onStart(RaftCore core, LogStore store) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -165,6 +166,10 @@ final class Oracle {
      * rebuild.
      */
     private FleetFacts formedOn(OperatedHost host, ClusterId id) {
+        // An empty host may have entered a fleet and rebuilt it between two samples.
+        Optional.ofNullable(host.directory.fleetAtMetadataStart)
+                .map(fleets::get)
+                .ifPresent(entered -> noteFleet(host, entered));
         FleetFacts formed = new FleetFacts(id);
         FleetFacts former = host.directory.fleet;
         if (former != null) {
