@@ -37,6 +37,15 @@ final class DirectoryFacts {
     /** The host beside which the operator has started this copy; null for an original. */
     @Nullable OperatedHost original;
 
+    /** The machine on which the directory has last run a group; null before it has run one. */
+    @Nullable OperatedHost servedOn;
+
+    /**
+     * The machine on which the directory had last run a group before it came to its present one; or null. It differs
+     * from {@link #original} if that host had only stored the directory, whose files then do not name that host.
+     */
+    @Nullable OperatedHost servedBeforeOn;
+
     /** What has become of this copy; null for an original. */
     @Nullable DiskCopy diskCopy;
 
@@ -78,6 +87,8 @@ final class DirectoryFacts {
         copy.metadataIndex = metadataIndex;
         copy.joinedIndex = joinedIndex;
         copy.original = original;
+        copy.servedOn = servedOn;
+        copy.servedBeforeOn = servedBeforeOn;
         copy.diskCopy = diskCopy;
         return copy;
     }

@@ -95,6 +95,9 @@ final class Disks {
             host.machine.disk().load(image.files());
         });
         host.directory = image.facts().copy();
+        if (host != image.facts().servedOn) {
+            host.directory.servedBeforeOn = image.facts().servedOn;
+        }
         if (host != image.source()) {
             host.directory.original = image.source();
             DiskCopy copy = new DiskCopy(image);

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * A check may blame a host only if the host has had time to react. This class therefore records since when one process
- * of a host has been running each cluster, has known each other host, and has had a quorum in the fleet's metadata
- * group.
+ * of a host has been running each cluster, has known each other host, has had a quorum in the fleet's metadata
+ * group, and has shown or not shown the alarm.
  *
  * <p>The {@link Oracle} updates it at every sample, and replaces it when the host restarts. Each query returns the
  * start of the current uninterrupted period, or {@link ClusterFacts#NEVER} if the condition does not hold now.
@@ -31,6 +31,7 @@ final class HostWatch {
     private final Map<ClusterFacts, Long> runsSince = new LinkedHashMap<>();
     private final Map<String, Long> listsSince = new HashMap<>();
     private final Map<ClusterId, Long> hasQuorumSince = new HashMap<>();
+    private final Map<Boolean, Long> alarmStateSince = new HashMap<>();
     private long metadataIndex = NOT_SAMPLED;
     private long metadataChangedNanos;
 
@@ -38,12 +39,13 @@ final class HostWatch {
         this.startNanos = startNanos;
     }
 
-    void update(OperatedHost host, List<ClusterFacts> running, long nowNanos) {
+    void update(OperatedHost host, List<ClusterFacts> running, boolean hasAlarm, long nowNanos) {
         Optional<ClusterId> fleetWithQuorum = host.metadataMember()
                 .filter(member -> member.readiness().isReady())
                 .map(LocalMember::cluster);
         update(runsSince, running, nowNanos);
         update(hasQuorumSince, fleetWithQuorum.stream().toList(), nowNanos);
+        update(alarmStateSince, List.of(hasAlarm), nowNanos);
         if (host.directory.metadataIndex != metadataIndex) {
             metadataIndex = host.directory.metadataIndex;
             metadataChangedNanos = nowNanos;
@@ -68,6 +70,14 @@ final class HostWatch {
     /** Returns since when the host's metadata has listed the other host's address. */
     long listsSince(OperatedHost other) {
         return listsSince.getOrDefault(other.address(), ClusterFacts.NEVER);
+    }
+
+    long hasAlarmSince() {
+        return alarmStateSince.getOrDefault(true, ClusterFacts.NEVER);
+    }
+
+    long lacksAlarmSince() {
+        return alarmStateSince.getOrDefault(false, ClusterFacts.NEVER);
     }
 
     long hasQuorumSince(FleetFacts fleet) {

@@ -269,7 +269,7 @@ final class Oracle {
                 onRunning(host, cluster);
             }
         }
-        watch.update(host, running, site.now());
+        watch.update(host, running, isInOpenConflict(host), site.now());
     }
 
     /**
@@ -278,6 +278,7 @@ final class Oracle {
     private void onRunning(OperatedHost host, ClusterFacts cluster) {
         site.log(host, "runs " + cluster);
         host.directory.seen.add(cluster);
+        host.directory.servedOn = host;
         FleetFacts fleet = host.directory.fleet;
         if (fleet != null && !cluster.hasRun) {
             fleet.grantOf(cluster.group).ifPresent(grant -> judgeTransfer(fleet, grant.owner(), cluster));

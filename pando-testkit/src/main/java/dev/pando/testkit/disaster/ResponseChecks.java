@@ -147,18 +147,34 @@ final class ResponseChecks {
             return Optional.of("no earlier copy of a disk accounts for that");
         }
         // A disk copy explains the loss. But a copy must not serve while it can reach the host that it was copied from.
-        OperatedHost original = host.directory.original;
+        // Two copies of a third host's directory may not know of each other, so neither is the other's original.
+        OperatedHost original = host.directory.servedBeforeOn;
         if (original == null
                 || original.directory.hostId != host.directory.hostId
-                || isCopyOfExistingHost(original) // two copies at new addresses may not know of each other
                 || oracle.confirmations.has(Confirmations.Kind.UNFENCE)
-                || oracle.confirmations.has(Confirmations.Kind.GIVE_UP_OLD)
-                || oracle.isInOpenConflict(host)) {
+                || oracle.confirmations.has(Confirmations.Kind.GIVE_UP_OLD)) {
             return Optional.empty();
         }
         long since = oracle.reachesReplicaSince(host, original, server);
+        if (oracle.isInOpenConflict(host)) {
+            return whyAlarmIsNoExcuse(call, host, original, since);
+        }
         return hadTime(call, host, since)
                 ? Optional.of("the host is a copy of " + original + ", which it could reach")
+                : Optional.empty();
+    }
+
+    /**
+     * Returns why a copy must not serve although it shows the alarm; empty if its original shows the alarm too, or has
+     * not had time to raise it. Otherwise the alarm concerns another host, or the original's side is not warned.
+     */
+    private Optional<String> whyAlarmIsNoExcuse(
+            Call call, OperatedHost copy, OperatedHost original, long reachesSinceNanos) {
+        long isOneSidedSince = Math.max(
+                oracle.watch(copy).hasAlarmSince(), oracle.watch(original).lacksAlarmSince());
+        boolean isOverdue = Math.max(reachesSinceNanos, isOneSidedSince) <= call.startNanos() - Oracle.GRACE_NANOS;
+        return isOverdue
+                ? Optional.of("the host is a copy of " + original + ", which it could reach, and which has no alarm")
                 : Optional.empty();
     }
 
