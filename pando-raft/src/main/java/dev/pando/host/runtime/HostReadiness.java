@@ -51,6 +51,6 @@ final class HostReadiness {
         if (member == null) {
             return replica.state() == HostedGroup.State.STARTING && !replica.isNew();
         }
-        return member.isReplaying() && !member.readiness().isReady();
+        return member.holdsUpRollout();
     }
 }

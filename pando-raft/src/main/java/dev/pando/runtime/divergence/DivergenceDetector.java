@@ -67,6 +67,9 @@ public final class DivergenceDetector {
     /** Whether a voter has confirmed the results of this member's catch-up, or none could in time. */
     private boolean isConfirmed;
 
+    /** Whether it was a voter that confirmed them. */
+    private boolean isSupported;
+
     /** The time until which this member waits for that confirmation. */
     private long confirmByNanos;
 
@@ -181,7 +184,7 @@ public final class DivergenceDetector {
 
     /** Returns whether the comparison of this member's replay has ended in a dispute. */
     public boolean isContradicted() {
-        return isReplaying && isConfirmed && alarm.isDisputed();
+        return isReplaying && isConfirmed && isInDoubt();
     }
 
     /** Returns whether a promotion or this member's readiness waits for a round. */
@@ -276,8 +279,14 @@ public final class DivergenceDetector {
 
     private void updateReplaying() {
         if (isReplaying) {
-            isReplaying = (!isConfirmed && hasOtherFullVoter()) || (wasContradicted && alarm.isDisputed());
+            isReplaying = (!isConfirmed && hasOtherFullVoter()) || isInDoubt();
         }
+    }
+
+    /** During a dispute, the timeout confirms no replay, because that replay could then outvote the correct member. */
+    private boolean isInDoubt() {
+        return (wasContradicted && alarm.isDisputed())
+                || (!isSupported && !alarm.membersInDispute().isEmpty());
     }
 
     /** A voter counts even if it is not connected. After a quick restart, it rejects this member's first connection. */
@@ -311,6 +320,7 @@ public final class DivergenceDetector {
 
     private void finish(RoundOutput output, long appliedIndex) {
         isRoundRunning = false;
+        isSupported |= output.isSupported();
         isConfirmed |= output.isSupported() || output.isOverdue();
         wasContradicted |= !output.disputes().isEmpty();
         settledIndex = output.toSend().isEmpty() && !output.hasUnreported() ? appliedIndex : -1;

@@ -19,14 +19,13 @@ import java.util.TreeSet;
  * the node's event loop.
  */
 public final class OtherVoters {
-    private static final String CATCHING_UP = "catching-up";
     private static final String PROBING = "probing";
 
     /** The state of a voter from which no report has arrived yet. */
     private static final String UNKNOWN = "unknown";
 
     /** The states of a voter that serves clients, or that is not known not to. */
-    private static final Set<String> MAY_SERVE = Set.of(ClusterHealth.OK, CATCHING_UP, PROBING, UNKNOWN);
+    private static final Set<String> MAY_SERVE = Set.of(ClusterHealth.OK, PROBING, UNKNOWN);
 
     /** The states of a voter whose results are unconfirmed, or may be. */
     private static final Set<String> MAY_BE_REPLAYING =
@@ -48,26 +47,34 @@ public final class OtherVoters {
         ownListing = members;
     }
 
-    /**
-     * Returns false only if no other full voter serves clients. If all are replaying, the leader is the one that serves,
-     * so that the members need not agree on a choice.
-     */
-    public boolean mayAnotherServe() {
-        Map<MemberId, String> states = states();
-        boolean isLeaderReplaying =
-                ClusterHealth.REPLAYING.equals(states.get(node.core().leader()));
-        return isLeaderReplaying || states.values().stream().anyMatch(MAY_SERVE::contains);
+    /** Returns false only if no other full voter with confirmed results serves clients. */
+    public boolean mayConfirmedVoterServe() {
+        return states().values().stream().anyMatch(MAY_SERVE::contains);
+    }
+
+    /** Returns whether another member leads, and is replaying. */
+    public boolean isLeaderReplaying() {
+        return ClusterHealth.REPLAYING.equals(states().get(node.core().leader()));
     }
 
     /** Returns the other full voters that are known not to be replaying. */
     Set<MemberId> confirmed() {
         Set<MemberId> confirmed = new TreeSet<>();
         states().forEach((voter, state) -> {
-            if (!MAY_BE_REPLAYING.contains(state)) {
+            if (isConfirmed(voter, state)) {
                 confirmed.add(voter);
             }
         });
         return confirmed;
+    }
+
+    /** A state such as {@code halted} hides whether a voter is replaying, so only its own report can tell. */
+    private boolean isConfirmed(MemberId voter, String state) {
+        if (state.equals(ClusterHealth.OK)) {
+            return true;
+        }
+        PeerReport report = poller.of(voter);
+        return !MAY_BE_REPLAYING.contains(state) && report != null && !report.get(PeerReport.REPLAYING);
     }
 
     private Map<MemberId, String> states() {

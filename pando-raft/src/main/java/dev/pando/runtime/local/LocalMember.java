@@ -296,9 +296,9 @@ public final class LocalMember implements Member, AccessControlled {
         return components.statusPublisher.readiness();
     }
 
-    /** Returns whether this member has restarted, and no voter has confirmed the results that it has replayed. */
-    public boolean isReplaying() {
-        return components.statusPublisher.isReplaying();
+    /** Returns whether this member has restarted, and a rollout must wait for a confirmation of its replay. */
+    public boolean holdsUpRollout() {
+        return components.statusPublisher.holdsUpRollout();
     }
 
     @Override

@@ -43,14 +43,20 @@ final class ReadinessCheck {
     /** The cluster's commit index when this member first learned it; 0 once the state machines have reached it. */
     private long firstCommitIndex = Long.MAX_VALUE;
 
-    private volatile LoopState loopState = new LoopState(Readiness.READY, Long.MAX_VALUE, NEVER);
+    private volatile LoopState loopState = LoopState.of(Readiness.READY);
 
     /**
      * @param readiness the readiness, leaving aside the state machines and the lag
      * @param requiredIndex the index that the member must apply to be ready
-     * @param aloneSinceNanos since when the member's replay is in dispute while no other voter serves, or {@link #NEVER}
+     * @param aloneSinceNanos since when the member's replay is in dispute while no confirmed voter serves, or
+     *     {@link #NEVER}
+     * @param leavesToLeader whether the leader is in the same position, and so is the member that serves
      */
-    private record LoopState(Readiness readiness, long requiredIndex, long aloneSinceNanos) {}
+    private record LoopState(Readiness readiness, long requiredIndex, long aloneSinceNanos, boolean leavesToLeader) {
+        static LoopState of(Readiness readiness) {
+            return new LoopState(readiness, Long.MAX_VALUE, NEVER, /* leavesToLeader= */ false);
+        }
+    }
 
     ReadinessCheck(NodeContext node, NodeComponents components) {
         this.node = node;
@@ -89,12 +95,13 @@ final class ReadinessCheck {
         } else {
             catchUp.reset();
         }
-        loopState = new LoopState(readiness, catchUp.requiredIndex(), aloneSinceNanos());
+        long aloneSinceNanos = aloneSinceNanos();
+        boolean leavesToLeader = aloneSinceNanos != NEVER && components.otherVoters.isLeaderReplaying();
+        loopState = new LoopState(readiness, catchUp.requiredIndex(), aloneSinceNanos, leavesToLeader);
     }
 
     private long aloneSinceNanos() {
-        boolean isContradicted = components.divergence != null && components.divergence.isContradicted();
-        if (!isContradicted || components.otherVoters.mayAnotherServe()) {
+        if (!isContradicted() || components.otherVoters.mayConfirmedVoterServe()) {
             return NEVER;
         }
         return Math.min(loopState.aloneSinceNanos, node.loop().nanoTime());
@@ -105,12 +112,30 @@ final class ReadinessCheck {
      * leader it keeps them, so that they learn why the cluster cannot commit. Called on the node's event loop.
      */
     boolean isSteppingAside() {
-        return components.isReplaying() && node.core().leader() != null && components.otherVoters.mayAnotherServe();
+        if (!components.isReplaying() || node.core().leader() == null) {
+            return false;
+        }
+        if (isContradicted()) {
+            return !isLastResort(loopState);
+        }
+        return components.otherVoters.mayConfirmedVoterServe() || components.otherVoters.isLeaderReplaying();
+    }
+
+    private boolean isContradicted() {
+        return components.divergence != null && components.divergence.isContradicted();
+    }
+
+    /**
+     * Returns whether a rollout must wait for this member's replay. Once no confirmed voter serves, there is no older
+     * release left to protect. Called by any thread.
+     */
+    boolean holdsUpRollout() {
+        return components.isReplaying() && !isAlone(loopState);
     }
 
     /** Called on the node's event loop. No update follows. */
     void stopped(String reason) {
-        loopState = new LoopState(new Readiness(Readiness.State.STOPPED, reason), Long.MAX_VALUE, NEVER);
+        loopState = LoopState.of(new Readiness(Readiness.State.STOPPED, reason));
     }
 
     /**
@@ -145,8 +170,13 @@ final class ReadinessCheck {
         return components.isReplaying() && !isLastResort(seen) ? UNCONFIRMED : Readiness.READY;
     }
 
-    /** Waits out a pause of the other voters, in which a probe would otherwise let a faulty rollout continue. */
+    /** If all voters are replaying, the leader is the one that serves, so that they need not agree on a choice. */
     private boolean isLastResort(LoopState seen) {
+        return isAlone(seen) && !seen.leavesToLeader;
+    }
+
+    /** Waits out a pause of the other voters, in which a probe would otherwise let a faulty rollout continue. */
+    private boolean isAlone(LoopState seen) {
         return seen.aloneSinceNanos != NEVER && node.loop().nanoTime() - seen.aloneSinceNanos >= toleratedNanos;
     }
 

@@ -198,9 +198,9 @@ public final class StatusPublisher {
         return readiness.readiness(appliedIndex);
     }
 
-    /** Returns whether no voter has confirmed the results that this member has replayed. Called by any thread. */
-    public boolean isReplaying() {
-        return components.isReplaying();
+    /** See {@link ReadinessCheck#holdsUpRollout}. Called by any thread. */
+    public boolean holdsUpRollout() {
+        return readiness.holdsUpRollout();
     }
 
     /** Returns a state machine's committed version as of the last tick. May be called from any thread. */

@@ -132,6 +132,7 @@ final class HostRolloutTest {
                     .filteredOn(host -> member(host, group).readiness().isReady())
                     .hasSize(1);
         }
+        assertThat(scenario.hosts()).allMatch(host -> readiness(host).isReady());
     }
 
     @Test

@@ -85,6 +85,16 @@ final class SteppingAsideTest {
     }
 
     @Test
+    void shortPauseOfTheOtherMemberGivesClientsNoWrongResult() {
+        cluster.await(member(first).transferLeadershipAsync(BuildsScenario.id(second)));
+        cluster.runFor(2_000);
+        first.pauseFor(2_500_000_000L);
+        cluster.runFor(1_500);
+
+        assertThat(cluster.await(cluster.clientOf(second).submit(A, "1"))).isEqualTo("2");
+    }
+
+    @Test
     void afterARestartOfAllOnlyTheLeaderIsReady() {
         List<SimulatedMachine> all = List.of(first, second, pair.witness);
         all.forEach(SimulatedMachine::kill);
