@@ -1,17 +1,28 @@
 package dev.pando.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Codec;
+import dev.pando.CommandContext;
 import dev.pando.Host;
+import dev.pando.MachineContext;
+import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Recovery;
+import dev.pando.StateMachine;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -117,9 +128,58 @@ final class AdvancedRecoveryTest {
         assertThat(recover("--lost", lost, ADVANCE_FLAG, "--give-up-old", "--yes"))
                 .isZero();
         assertThat(cli.out()).contains("skips 1000000000 indexes", "the others skip no index");
+        assertThat(recover("--lost", lost, ADVANCE_FLAG)).isZero();
+        assertThat(cli.out()).contains("use --group NAME instead of --lost");
 
         try (Host survivor = host(data(), address)) {
             assertKeepsTheDataAndIssuesHighTokens(survivor.resume("shared"));
+        }
+    }
+
+    /** Remembers the name of its group with each command. */
+    private static final class Tenant implements StateMachine<String, String> {
+        private final String group;
+        private String state = "";
+
+        Tenant(MachineContext context) {
+            group = context.group().orElse("none");
+        }
+
+        @Override
+        public String apply(CommandContext context, String command) {
+            state += group + "/" + command + " ";
+            return state;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            out.write(state.getBytes(UTF_8));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            state = new String(in.readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void stateMachineOfAReplicaKnowsItsGroupDuringTheReplay() throws IOException {
+        MachineType<String, String> type = new MachineType<>("tenant", Codec.strings(), Codec.strings());
+        RaftOptions application = Raft.options().machineInDirectory(type, Tenant::new);
+        String address = ports.address();
+        try (Host host = Raft.options().dataDir(data()).host(address, group -> application)) {
+            host.start("acme").machine(type).submit("x");
+        }
+
+        try (Stream<Path> replicas = Files.list(data().resolve("replicas"));
+                Recovery recovery =
+                        application.dataDir(replicas.findFirst().orElseThrow()).recovery()) {
+            recovery.advanceIndexBy(ADVANCE);
+            recovery.run();
+        }
+
+        try (Host host = Raft.options().dataDir(data()).host(address, group -> application)) {
+            assertThat(host.resume("acme").machine(type).submit("y")).isEqualTo("acme/x acme/y ");
         }
     }
 

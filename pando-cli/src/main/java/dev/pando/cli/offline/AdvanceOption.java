@@ -95,7 +95,8 @@ final class AdvanceOption {
         }
         if (isGiven()
                 && plan.count(HostRecovery.Action.RECOVER) < plan.outcomes().size()) {
-            lines.add("--advance-index applies only to the groups whose action is recover; the others skip no index");
+            lines.add("--advance-index applies only to the groups whose action is recover; the others skip no index."
+                    + " To advance a group that is done, use --group NAME instead of --lost");
         }
         return lines;
     }

@@ -39,10 +39,11 @@ final class IndexAdvance implements AutoCloseable {
     /**
      * A stopped member's data.
      *
+     * @param group the group of a host's replica; otherwise null
      * @param level the protocol level that its log has reached
      * @param machines its latest catalog of state machines
      */
-    record Data(Disk disk, Path path, int level, List<CatalogEntry> machines, Opener opener) {}
+    record Data(Disk disk, Path path, @Nullable String group, int level, List<CatalogEntry> machines, Opener opener) {}
 
     IndexAdvance(Data data, long indexes, RaftOptions application) {
         this.data = data;
@@ -72,8 +73,9 @@ final class IndexAdvance implements AutoCloseable {
                 data.machines(),
                 () -> new StoredContentReader(store));
         lastIndex = store.lastIndex() + indexes;
-        replay = new BackupReplay(source, application, new MachineDirectories(data.disk(), data.path()));
+        replay = new BackupReplay(source, application, new MachineDirectories(data.disk(), data.group(), data.path()));
         replay.run();
+        replay.requireAllMachines();
         replay.advanceTo(lastIndex);
     }
 

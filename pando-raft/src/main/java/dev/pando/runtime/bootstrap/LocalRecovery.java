@@ -388,7 +388,12 @@ public final class LocalRecovery implements Recovery {
         Disk disk = opened.replayed().disk();
         Path path = opened.directory().path();
         IndexAdvance.Data data = new IndexAdvance.Data(
-                disk, path, level(), machines(), () -> TrialStart.openOverlay(disk, path, logOptions, logStore));
+                disk,
+                path,
+                opened.replayed().group(),
+                level(),
+                machines(),
+                () -> TrialStart.openOverlay(disk, path, logOptions, logStore));
         return new IndexAdvance(data, advanceBy, application);
     }
 

@@ -23,13 +23,21 @@ import org.jspecify.annotations.Nullable;
 public final class ReplayedDirectory implements AutoCloseable {
     private final Disk disk;
     private final Path path;
+    private final @Nullable String group;
     private final @Nullable String refusal;
     private final boolean isInMemory;
     private final Disk.Lock lock;
 
-    private ReplayedDirectory(Disk disk, Path path, @Nullable String refusal, boolean isInMemory, Disk.Lock lock) {
+    private ReplayedDirectory(
+            Disk disk,
+            Path path,
+            @Nullable String group,
+            @Nullable String refusal,
+            boolean isInMemory,
+            Disk.Lock lock) {
         this.disk = disk;
         this.path = path;
+        this.group = group;
         this.refusal = refusal;
         this.isInMemory = isInMemory;
         this.lock = lock;
@@ -53,18 +61,20 @@ public final class ReplayedDirectory implements AutoCloseable {
     private static ReplayedDirectory open(Disk disk, Path path, boolean isInMemory) throws IOException {
         Path hostPath = HostLayout.hostOf(disk, path);
         if (hostPath == null) {
-            return new ReplayedDirectory(disk, path, null, false, () -> {});
+            return new ReplayedDirectory(disk, path, null, null, false, () -> {});
         }
         Path replica = asHostNamesIt(disk, hostPath, path);
         StoppedHost host =
                 isInMemory ? StoppedHost.inMemory(disk, hostPath, Notices.LOGGED) : StoppedHost.onDisk(disk, hostPath);
+        String group = null;
         String refusal = null;
         for (ReplicaRecord record : host.directory().records()) {
             if (host.directory().pathOf(record).equals(replica)) {
+                group = record.group();
                 refusal = host.replayed().refusals().get(record.number());
             }
         }
-        return new ReplayedDirectory(host.directory().replicaDisk(), replica, refusal, isInMemory, host::close);
+        return new ReplayedDirectory(host.directory().replicaDisk(), replica, group, refusal, isInMemory, host::close);
     }
 
     /** The replay must know the files by the same names as the caller does. */
@@ -87,7 +97,8 @@ public final class ReplayedDirectory implements AutoCloseable {
             if (Journal.hasSetAside(disk, fenced.host(), fenced.record())) {
                 throw inUse; // only a replay can complete the files
             }
-            return new ReplayedDirectory(fenced.host().replicaDisk(), replica, null, true, fenced);
+            return new ReplayedDirectory(
+                    fenced.host().replicaDisk(), replica, fenced.record().group(), null, true, fenced);
         }
     }
 
@@ -95,7 +106,12 @@ public final class ReplayedDirectory implements AutoCloseable {
     static ReplayedDirectory of(StoppedHost host, ReplicaRecord record, boolean isInMemory) {
         String refusal = host.replayed().refusals().get(record.number());
         return new ReplayedDirectory(
-                host.directory().replicaDisk(), host.directory().pathOf(record), refusal, isInMemory, () -> {});
+                host.directory().replicaDisk(),
+                host.directory().pathOf(record),
+                record.group(),
+                refusal,
+                isInMemory,
+                () -> {});
     }
 
     /** Returns the disk through which the directory must be used. */
@@ -106,6 +122,11 @@ public final class ReplayedDirectory implements AutoCloseable {
     /** Returns the path under which the directory must be used. */
     public Path path() {
         return path;
+    }
+
+    /** Returns the name of the replica's group; null if the directory belongs to no host. */
+    public @Nullable String group() {
+        return group;
     }
 
     /** Returns whether changes to {@link #disk} stay in memory. */

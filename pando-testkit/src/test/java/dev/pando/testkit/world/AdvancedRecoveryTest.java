@@ -105,6 +105,23 @@ final class AdvancedRecoveryTest {
     }
 
     @Test
+    void stateMachineWithoutCommandsMustBeRegisteredToo() {
+        BuildsScenario unused = new BuildsScenario() {};
+        unused.cluster.runFor(3_000);
+        unused.all.forEach(SimulatedMachine::kill);
+        Path data = Path.of("/" + unused.first.host());
+
+        try (LocalRecovery recovery =
+                LocalRecovery.open(unused.first.disk(), new SeededRandom(1), data, ProtocolLevel.HIGHEST)) {
+            recovery.advanceIndexBy(ADVANCE);
+
+            assertThatThrownBy(recovery::run)
+                    .isInstanceOf(InvalidDataException.class)
+                    .hasMessageContaining("Register the same state machines");
+        }
+    }
+
+    @Test
     void haltChangesNothingAndNeverAdvisesToEmptyTheDirectory() {
         Survivor survivor = new Survivor();
         survivor.haltWithPoison();

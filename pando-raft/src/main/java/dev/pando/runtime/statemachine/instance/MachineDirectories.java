@@ -39,8 +39,8 @@ public final class MachineDirectories {
     }
 
     /** Creates the directories of a member that does not run. */
-    public MachineDirectories(Disk disk, Path dataDirectory) {
-        this(disk, usual -> SystemEnvironment.machineDirectoryOn(disk, usual), /* group= */ null, dataDirectory);
+    public MachineDirectories(Disk disk, @Nullable String group, Path dataDirectory) {
+        this(disk, usual -> SystemEnvironment.machineDirectoryOn(disk, usual), group, dataDirectory);
     }
 
     private MachineDirectories(Disk disk, Locator locator, @Nullable String group, Path dataDirectory) {

@@ -115,6 +115,15 @@ public final class BackupReplay implements AutoCloseable {
         }
     }
 
+    /** @throws InvalidDataException if a state machine in the catalog is not registered, even one without commands */
+    public void requireAllMachines() {
+        for (int id : catalog.keySet()) {
+            if (!isRetired(id) && !machines.containsKey(id)) {
+                create(id, "with id " + id);
+            }
+        }
+    }
+
     private void endBatch() {
         for (HostedMachine<?, ?> machine : machines.values()) {
             Throwable failure = machine.endBatch();

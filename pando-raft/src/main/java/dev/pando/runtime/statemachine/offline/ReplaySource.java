@@ -30,7 +30,7 @@ public record ReplaySource(Purpose purpose, String name, int level, List<Catalog
         RECOVERY(
                 "recovered",
                 "stop the member, and recover it again",
-                "and run the recovery again",
+                "and run the recovery again before you start the member, which has already left its old cluster",
                 "The CLI has only maps, lock tables, queues and counters; recover anything else from the application,"
                         + " with RaftOptions.recovery and Recovery.advanceIndexBy.");
 
