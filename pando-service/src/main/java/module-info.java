@@ -1,5 +1,5 @@
 /** Replicated services whose commands and queries are records. */
-@SuppressWarnings("module") // the stores are built later
+@SuppressWarnings("module") // the stores and tools are built later
 module dev.pando.service {
     requires static dev.pando.rocksdb;
     requires static transitive org.jspecify;
@@ -9,5 +9,16 @@ module dev.pando.service {
 
     exports dev.pando.service;
     exports dev.pando.service.store to
+            dev.pando.http,
             dev.pando.sqlite;
+    exports dev.pando.service.tools to
+            dev.pando.http,
+            dev.pando.micrometer;
+    exports dev.pando.service.values to
+            dev.pando.http;
+
+    opens dev.pando.service.store to
+            com.fasterxml.jackson.databind;
+    opens dev.pando.service.tools to
+            com.fasterxml.jackson.databind;
 }

@@ -4,26 +4,29 @@ import dev.pando.AccessRole;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.service.keys.RequestKey;
+import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.Frame;
+import dev.pando.service.tools.JsonService;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Encodes a service's commands as {@link Frames}, and states their versions and roles. Thread-safe. */
-record CommandCodec(Declarations declarations) implements LevelAwareCodec<Command<?>> {
+/** Encodes each of a service's commands as a {@link Frame}, and states their versions and roles. Thread-safe. */
+record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, JsonService.Source {
     /** A command with its caller's request key. */
     record Keyed(RequestKey key, Command<?> command) implements Command<Object> {}
 
     @Override
     public byte[] encode(Command<?> command) {
         if (command instanceof Keyed keyed) {
-            return Frames.encode(
-                    Frames.KEYED, typeOf(keyed.command()), keyed.key().encode(), keyed.command());
+            return typeOf(keyed.command()).encode(Frame.KEYED, keyed.key().encode(), keyed.command());
         }
-        return Frames.encode(Frames.PLAIN, typeOf(command), Frames.NO_HEADER, command);
+        return typeOf(command).encodePlain(command);
     }
 
     private RequestType typeOf(Command<?> command) {
-        return declarations.request(command.getClass());
+        return service.declarations().request(command.getClass());
     }
 
     @Override
@@ -39,13 +42,13 @@ record CommandCodec(Declarations declarations) implements LevelAwareCodec<Comman
     @Override
     public Command<?> decode(ByteBuffer bytes, int protocolLevel) {
         try {
-            boolean hasKey = Frames.readForm(bytes, Frames.KEYED);
-            RequestType type = declarations.request(Frames.readName(bytes), Command.class);
+            boolean hasKey = Frame.readForm(bytes, Frame.KEYED);
+            RequestType type = service.declarations().request(Frame.readName(bytes), Command.class);
             RequestKey key = hasKey ? RequestKey.decode(bytes) : null;
             Command<?> command = (Command<?>) type.decode(bytes, protocolLevel);
             return key == null ? command : new Keyed(key, command);
         } catch (BufferUnderflowException e) {
-            throw Frames.malformed();
+            throw Frame.malformed();
         }
     }
 
@@ -57,10 +60,14 @@ record CommandCodec(Declarations declarations) implements LevelAwareCodec<Comman
 
     /**
      * A member that does not know a command cannot know its role, but could forward it to an upgraded leader. Such a
-     * command therefore fails here, which denies it.
+     * command therefore fails here, which denies it. For the usual role {@code READ}, the bytes are those of a query.
      */
     @Override
     public AccessRole requiredRole(byte[] encoded, AccessRole usual) {
+        if (usual == AccessRole.READ) {
+            String builtIn = QueryCodec.readBuiltInName(ByteBuffer.wrap(encoded));
+            return BuiltIn.BROWSE.equals(builtIn) ? AccessRole.ADMIN : usual;
+        }
         return Objects.requireNonNullElse(typeIn(encoded).role(), usual);
     }
 
@@ -69,9 +76,25 @@ record CommandCodec(Declarations declarations) implements LevelAwareCodec<Comman
         return "submit " + typeIn(encoded).name();
     }
 
+    @Override
+    public JsonService asJson() {
+        return new DeclaredJson(service);
+    }
+
+    /** Copies of a service that differ only in their limits or their version have the same codec. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CommandCodec codec && service.declarations().equals(codec.service.declarations());
+    }
+
+    @Override
+    public int hashCode() {
+        return service.declarations().hashCode();
+    }
+
     private RequestType typeIn(byte[] encoded) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
-        Frames.readForm(bytes, Frames.KEYED);
-        return declarations.request(Frames.readName(bytes), Command.class);
+        Frame.readForm(bytes, Frame.KEYED);
+        return service.declarations().request(Frame.readName(bytes), Command.class);
     }
 }

@@ -10,24 +10,32 @@ import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.EffectStore;
+import dev.pando.service.tools.Rejection;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a transactional service's commands into effects, whatever their handlers do. Runs on the state machine thread. */
 final class CommandEvaluator<W> {
     private static final byte[] NO_CHANGES = {};
-    private static final int MAX_CAUSES = 10;
 
     private final Handlers<W, ?> handlers;
     private final Service service;
     private final EffectStore<W, ?> store;
     private final KeyTable keys;
     private final long timeoutNanos;
+    private final Function<RequestType, RequestStats> stats;
 
     private record Request(
             RequestType type, Command<?> command, @Nullable RequestKey key, int requiredVersion) {}
 
-    CommandEvaluator(Handlers<W, ?> handlers, EffectStore<W, ?> store, KeyTable keys, long timeoutNanos) {
+    CommandEvaluator(
+            Handlers<W, ?> handlers,
+            EffectStore<W, ?> store,
+            KeyTable keys,
+            long timeoutNanos,
+            Function<RequestType, RequestStats> stats) {
+        this.stats = stats;
         this.handlers = handlers;
         this.service = handlers.service();
         this.store = store;
@@ -58,8 +66,8 @@ final class CommandEvaluator<W> {
             RequestType type = service.declarations().request(command.getClass());
             return new Request(type, command, key, type.requiredVersion(command));
         } catch (Throwable thrown) {
-            throw new NotDoneException(
-                    "The leader cannot decode the command for " + service + ", so it was not run: " + describe(thrown));
+            throw new NotDoneException("The leader cannot decode the command for " + service + ", so it was not run: "
+                    + Causes.describe(thrown));
         }
     }
 
@@ -97,7 +105,8 @@ final class CommandEvaluator<W> {
     private byte[] changesOf(HandlerRun run, Request request) throws Exception {
         try {
             return store.evaluate(run, state -> {
-                Object value = handlers.ofCommand(request.type).handle(state, request.command, run);
+                Object value = stats.apply(request.type)
+                        .time(() -> handlers.ofCommand(request.type).handle(state, request.command, run));
                 run.setOutcome(encodeResult(request.type, value));
             });
         } catch (RuntimeException e) {
@@ -130,8 +139,8 @@ final class CommandEvaluator<W> {
         if (cause instanceof CommandRejectedException rejected && !run.hasExceededLimit()) {
             return rejection(run, request, rejected);
         }
-        String summary = "The " + request.type + " of " + service + " failed, and changed nothing.";
-        String reason = run.hasExceededLimit() ? cause.getMessage() : "Cause: " + describe(cause);
+        String summary = "The " + request.type + " of " + service + Rejection.FAILED;
+        String reason = run.hasExceededLimit() ? cause.getMessage() : "Cause: " + Causes.describe(cause);
         batch.leader.logError(summary, cause);
         return run.toRejection(request.type.name(), Effect.Ending.FAILED, summary + " " + reason);
     }
@@ -139,20 +148,5 @@ final class CommandEvaluator<W> {
     private static Effect rejection(HandlerRun run, Request request, CommandRejectedException rejected) {
         String message = Objects.requireNonNullElse(rejected.getMessage(), "The command was rejected.");
         return run.toRejection(request.type.name(), Effect.Ending.REJECTED, message);
-    }
-
-    /** Libraries wrap their errors, so the text includes the root cause. */
-    private static String describe(Throwable thrown) {
-        try {
-            Throwable root = thrown;
-            for (int depth = 0; depth < MAX_CAUSES && root.getCause() != null; depth++) {
-                root = root.getCause();
-            }
-            String text = thrown.toString();
-            String rootText = Objects.requireNonNullElse(root.getMessage(), root.toString());
-            return text.contains(rootText) ? text : text + " (" + root + ")";
-        } catch (Throwable unprintable) { // the application may override getMessage()
-            return thrown.getClass().getName();
-        }
     }
 }

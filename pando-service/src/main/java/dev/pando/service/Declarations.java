@@ -1,6 +1,8 @@
 package dev.pando.service;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.service.tools.Frame;
+import dev.pando.service.tools.JsonService;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -103,6 +105,13 @@ final class Declarations {
                 .toList();
     }
 
+    List<ErrorType> errors() {
+        return byName.values().stream()
+                .filter(ErrorType.class::isInstance)
+                .map(ErrorType.class::cast)
+                .toList();
+    }
+
     int highestVersion() {
         return requests().stream().mapToInt(RequestType::highestVersion).max().orElse(0);
     }
@@ -126,11 +135,28 @@ final class Declarations {
             return request;
         }
         if (!NAME.matcher(name).matches()) {
-            throw Frames.malformed();
+            throw Frame.malformed();
         }
         throw new IllegalArgumentException("Service '" + service + "' has no "
                 + kind.getSimpleName().toLowerCase(Locale.ROOT) + " '" + name
                 + "' on this member. Upgrade the members to a release that declares it.");
+    }
+
+    /** Finds the command or query whose name a person has typed, or lists the known names. */
+    RequestType typedRequest(String name) {
+        if (byName.get(name) instanceof RequestType request) {
+            return request;
+        }
+        throw new IllegalArgumentException("Service '" + service + "' has no such command or query. Commands: "
+                + namesOf(JsonService.Kind.COMMAND) + ". Queries: " + namesOf(JsonService.Kind.QUERY) + ".");
+    }
+
+    private String namesOf(JsonService.Kind kind) {
+        List<String> names = requests().stream()
+                .filter(request -> request.kind() == kind)
+                .map(RequestType::name)
+                .toList();
+        return names.isEmpty() ? "none" : String.join(", ", names);
     }
 
     /** Returns the declaration of an exception's class or of its nearest superclass, or null if there is none. */

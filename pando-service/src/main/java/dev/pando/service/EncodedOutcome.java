@@ -34,6 +34,10 @@ final class EncodedOutcome {
         };
     }
 
+    byte[] json() {
+        return json;
+    }
+
     Outcome decode() {
         return outcomes.decode(json);
     }

@@ -1,7 +1,10 @@
 package dev.pando.service;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.RaftException;
+import dev.pando.service.tools.ExactJson;
+import dev.pando.service.values.JsonSchemas;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.Property;
 import dev.pando.service.values.Types;
@@ -79,6 +82,14 @@ final class ErrorType implements Declarations.Declared {
     @Nullable JsonType typeOf(String field) {
         Part part = parts.get(field);
         return part == null ? null : part.json();
+    }
+
+    /** Returns the schema of an object with the fields. */
+    ObjectNode schema(JsonSchemas schemas) {
+        ObjectNode schema = ExactJson.object().put("type", "object");
+        ObjectNode properties = schema.putObject("properties");
+        parts.forEach((field, part) -> properties.set(field, schemas.of(part.json())));
+        return schema;
     }
 
     /** Copies the fields, because they may refer to the state. */

@@ -5,6 +5,7 @@ import dev.pando.internal.service.CommandRewriter;
 import dev.pando.service.keys.KeyBudget;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.keys.RequestKey;
+import dev.pando.service.tools.Frame;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
@@ -24,10 +25,10 @@ record HeapFactory<S>(Supplier<HeapMachine<S>> machines, KeyBudget budget, boole
     @Override
     public byte[] forLog(byte[] payload) {
         int maxKeys = budget.maxKeysOfTable();
-        if (!hasDefaultKeyLimits || payload[0] != Frames.KEYED || maxKeys >= KeyLimits.DEFAULT.maxKeys()) {
+        if (!hasDefaultKeyLimits || payload[0] != Frame.KEYED || maxKeys >= KeyLimits.DEFAULT.maxKeys()) {
             return payload;
         }
-        int offset = Frames.headerOffset(payload);
+        int offset = Frame.headerOffset(payload);
         RequestKey key = RequestKey.decode(ByteBuffer.wrap(payload).position(offset));
         if (!key.limits().equals(KeyLimits.DEFAULT)) {
             return payload;

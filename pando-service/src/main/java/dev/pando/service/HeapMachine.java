@@ -51,6 +51,9 @@ final class HeapMachine<S> extends ServiceMachine<S, S> implements AutoCloseable
 
     @Override
     EncodedOutcome readNow(Query<?> query) {
+        if (query instanceof QueryCodec.OfTool tool) {
+            return Objects.requireNonNull(Unchecked.call(beginBuiltIn(tool, /* store= */ this)::run));
+        }
         return Unchecked.call(() -> run(query, state));
     }
 

@@ -8,12 +8,11 @@ import dev.pando.Machine;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Queries;
 import dev.pando.service.keys.RequestKey;
-import dev.pando.service.values.Fingerprint;
+import dev.pando.service.tools.Reply;
 import dev.pando.service.values.Nulls;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,16 +23,13 @@ final class MachineClient implements ServiceClient {
     private final Service service;
     private final Machine<Command<?>, Outcome> machine;
     private final Queries<Query<?>, EncodedOutcome> queries;
-    private final @Nullable Key key;
-
-    /** @param request what identifies the command; null if its components do */
-    private record Key(UUID id, @Nullable String request) {}
+    private final @Nullable RequestKeying key;
 
     MachineClient(Service service, Machine<Command<?>, Outcome> machine) {
         this(service, machine, null);
     }
 
-    private MachineClient(Service service, Machine<Command<?>, Outcome> machine, @Nullable Key key) {
+    private MachineClient(Service service, Machine<Command<?>, Outcome> machine, @Nullable RequestKeying key) {
         this.service = service;
         this.machine = machine;
         this.queries = machine.queries(service.queries());
@@ -42,13 +38,13 @@ final class MachineClient implements ServiceClient {
 
     @Override
     public ServiceClient withKey(String text) {
-        return new MachineClient(service, machine, new Key(RequestKey.idOf(text), null));
+        return new MachineClient(service, machine, RequestKeying.of(text));
     }
 
     @Override
     public ServiceClient withKey(String text, String request) {
         Objects.requireNonNull(request, "request");
-        return new MachineClient(service, machine, new Key(RequestKey.idOf(text), request));
+        return new MachineClient(service, machine, new RequestKeying(RequestKey.idOf(text), request));
     }
 
     @Override
@@ -82,13 +78,7 @@ final class MachineClient implements ServiceClient {
 
     private Command<?> prepare(Command<?> command) {
         RequestType type = check(command);
-        if (key == null) {
-            return command;
-        }
-        String request = key.request();
-        long content = request == null ? type.body().fingerprint(command) : Fingerprint.ofText(request);
-        long fingerprint = Fingerprint.combine(Fingerprint.ofText(type.name()), content);
-        return new CommandCodec.Keyed(new RequestKey(key.id(), fingerprint, service.keyLimits()), command);
+        return key == null ? command : key.apply(service, type, command);
     }
 
     private RequestType check(Object request) {
@@ -180,9 +170,7 @@ final class MachineClient implements ServiceClient {
     private Outcome decode(Outcome.Stored stored) {
         String json = stored.json();
         if (json == null) {
-            throw new OutcomeUnknownException("The command with this request key was already applied, but the member"
-                    + " lacked the memory to keep its result. Do not retry it; query the state instead. To keep all"
-                    + " results, give the members more heap, or lower the limits of Service.keepKeys().");
+            throw Reply.resultNotKept();
         }
         return decode(json.getBytes(UTF_8));
     }

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.pando.Codec;
 import dev.pando.json.JsonCodec;
+import dev.pando.service.tools.ExactJson;
+import dev.pando.service.tools.Reply;
 import dev.pando.service.values.JsonType;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -30,10 +32,8 @@ import org.jspecify.annotations.Nullable;
  * locale or the release. The first outcome of a duplicate has the fields of the release that stored it.
  */
 final class OutcomeJson {
-    private static final SerializedString TYPE = new SerializedString("type");
-    private static final SerializedString VALUE = new SerializedString("value");
-    private static final String UNCOMPARED = "@uncompared";
-    private static final String DUPLICATE = "@duplicate";
+    private static final SerializedString TYPE = new SerializedString(Reply.TYPE);
+    private static final SerializedString VALUE = new SerializedString(Reply.VALUE);
 
     private final Declarations declarations;
 
@@ -59,6 +59,11 @@ final class OutcomeJson {
         return JsonCodec.of(Outcome.class, JsonType.newMapper().registerModule(module));
     }
 
+    /** Returns the outcome of a request whose result is already encoded. */
+    static byte[] ofEncodedResult(String request, byte[] result) {
+        return ExactJson.bytes(ExactJson.object().put(Reply.TYPE, request).set(Reply.VALUE, ExactJson.parse(result)));
+    }
+
     private void write(Outcome outcome, JsonGenerator out) throws IOException {
         if (outcome instanceof Outcome.Evaluated evaluated) {
             out.writeRawValue(evaluated.toString());
@@ -77,7 +82,7 @@ final class OutcomeJson {
             writeFields(failure, out);
             writeUncompared(failure.message(), out);
         } else if (outcome instanceof Outcome.Stored stored) {
-            writeType(DUPLICATE, out);
+            writeType(Reply.DUPLICATE, out);
             out.writeNull();
             writeUncompared(stored.json(), out);
         }
@@ -104,7 +109,7 @@ final class OutcomeJson {
 
     private static void writeUncompared(@Nullable String text, JsonGenerator out) throws IOException {
         if (text != null) {
-            out.writeStringField(UNCOMPARED, text);
+            out.writeStringField(Reply.UNCOMPARED, text);
         }
     }
 
@@ -112,7 +117,7 @@ final class OutcomeJson {
         moveToValueOf(TYPE, in);
         String name = in.getText();
         moveToValueOf(VALUE, in);
-        if (name.equals(DUPLICATE)) {
+        if (name.equals(Reply.DUPLICATE)) {
             return new Outcome.Stored(readUncompared(in));
         }
         Declarations.Declared declared = declarations.named(name);
@@ -151,6 +156,6 @@ final class OutcomeJson {
 
     private static @Nullable String readUncompared(JsonParser in) throws IOException {
         String name = in.nextFieldName();
-        return UNCOMPARED.equals(name) ? in.nextTextValue() : null;
+        return Reply.UNCOMPARED.equals(name) ? in.nextTextValue() : null;
     }
 }

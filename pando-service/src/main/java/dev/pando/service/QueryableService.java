@@ -1,9 +1,14 @@
 package dev.pando.service;
 
 import dev.pando.Codec;
+import dev.pando.ConcurrentQueryable;
 import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
+import dev.pando.service.store.Browsable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +19,28 @@ import org.jspecify.annotations.Nullable;
 abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>, Queryable<Query<?>, EncodedOutcome> {
     private final transient Handlers<?, V> handlers;
     private final transient Service service;
+    private final transient Map<String, RequestStats> stats = new LinkedHashMap<>();
+    private final transient BuiltInQueries builtIns;
 
     QueryableService(Handlers<?, V> handlers) {
         this.handlers = handlers;
         this.service = handlers.service();
+        service.declarations().requests().forEach(request -> stats.put(request.name(), new RequestStats(request)));
+        this.builtIns = new BuiltInQueries(service, stats.values());
+    }
+
+    /** Returns the counters of a declared request; null for any other name. Called by any thread. */
+    final @Nullable RequestStats findStats(String name) {
+        return stats.get(name);
+    }
+
+    final RequestStats statsOf(RequestType request) {
+        return Objects.requireNonNull(stats.get(request.name()));
+    }
+
+    /** @param store where the service keeps its data */
+    final ConcurrentQueryable.Read<EncodedOutcome> beginBuiltIn(QueryCodec.OfTool tool, Object store) {
+        return builtIns.begin(tool.query(), store instanceof Browsable browsable ? browsable : null);
     }
 
     /** Returns the outcome of a declared error, or empty for any other exception. */
@@ -45,14 +68,25 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
     /** Calls a query's handler, on any thread that may use the given state. */
     final EncodedOutcome run(Query<?> query, V state) throws Exception {
         RequestType type = service.declarations().request(query.getClass());
-        Outcome outcome;
-        try {
-            outcome = new Outcome.Result(type.name(), handlers.ofQuery(type).handle(state, query), null);
-        } catch (RuntimeException e) {
-            outcome = failureOf(e).orElseThrow(() -> e);
-        }
+        RequestStats counters = statsOf(type);
         Codec<Outcome> outcomes = service.type().results();
-        return new EncodedOutcome(outcomes.encode(outcome), outcomes);
+        try {
+            Outcome outcome = counters.time(() -> outcomeOf(type, query, state));
+            EncodedOutcome encoded = new EncodedOutcome(outcomes.encode(outcome), outcomes);
+            counters.ended(outcome);
+            return encoded;
+        } catch (Exception | Error e) {
+            counters.failed("The " + type + " failed. Cause: " + Causes.describe(e));
+            throw e;
+        }
+    }
+
+    private Outcome outcomeOf(RequestType type, Query<?> query, V state) throws Exception {
+        try {
+            return new Outcome.Result(type.name(), handlers.ofQuery(type).handle(state, query), null);
+        } catch (RuntimeException e) {
+            return failureOf(e).orElseThrow(() -> e);
+        }
     }
 
     @Override

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.service.tools.Frame;
+import dev.pando.service.tools.JsonService;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.Nulls;
 import dev.pando.service.values.RequestJson;
@@ -70,13 +72,27 @@ record RequestType(
         return required;
     }
 
+    JsonService.Kind kind() {
+        return Command.class.isAssignableFrom(type) ? JsonService.Kind.COMMAND : JsonService.Kind.QUERY;
+    }
+
+    boolean hasResult() {
+        return !result.isVoid();
+    }
+
+    byte[] encodePlain(Object request) {
+        return Frame.encode(Frame.PLAIN, name, body.encode(request));
+    }
+
+    byte[] encode(byte form, byte[] header, Object request) {
+        return Frame.encode(form, name, header, body.encode(request));
+    }
+
     /** Decodes the rest of a buffer as a request of this type, as all members do at a protocol level. */
     Object decode(ByteBuffer bytes, int protocolLevel) {
-        byte[] json = new byte[bytes.remaining()];
-        bytes.get(json);
-        Object request = body.decode(json, protocolLevel >= FeatureLevel.SERVICE_OUTCOMES);
+        Object request = body.decode(Frame.readJson(bytes), protocolLevel >= FeatureLevel.SERVICE_OUTCOMES);
         if (request == null) {
-            throw Frames.malformed();
+            throw Frame.malformed();
         }
         Nulls.check(request); // the caller's class may lack a component
         return request;
@@ -84,7 +100,6 @@ record RequestType(
 
     @Override
     public String toString() {
-        String kind = Command.class.isAssignableFrom(type) ? "command" : "query";
-        return kind + " '" + name + "' (" + type.getSimpleName() + ")";
+        return kind().label() + " '" + name + "' (" + type.getSimpleName() + ")";
     }
 }

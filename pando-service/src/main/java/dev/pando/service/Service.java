@@ -5,6 +5,7 @@ import dev.pando.AccessRole;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
+import dev.pando.Machine;
 import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.Member;
@@ -16,6 +17,7 @@ import dev.pando.RaftOptions;
 import dev.pando.service.keys.KeyBudget;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.snapshot.StateFormat;
+import dev.pando.service.tools.RemoteService;
 import dev.pando.service.values.JacksonVersion;
 import dev.pando.service.values.JsonType;
 import java.time.Duration;
@@ -52,8 +54,6 @@ import org.jspecify.annotations.Nullable;
  * @since 0.5
  */
 public final class Service {
-    private static final String KIND = "service";
-
     private final Declarations declarations;
     private final @Nullable KeyLimits statedKeyLimits;
     private final OptionalInt statedVersion;
@@ -66,8 +66,9 @@ public final class Service {
         this.declarations = declarations;
         this.statedKeyLimits = statedKeyLimits;
         this.statedVersion = statedVersion;
-        this.type = new MachineType<>(declarations.service(), new CommandCodec(declarations), outcomes, KIND, version);
-        this.queries = new QueryType<>(new QueryCodec(declarations), EncodedOutcome.codec(outcomes));
+        this.type = new MachineType<>(
+                declarations.service(), new CommandCodec(this), outcomes, RemoteService.KIND, version);
+        this.queries = new QueryType<>(new QueryCodec(this), EncodedOutcome.codec(outcomes));
     }
 
     /** Starts the declaration of a service. The name identifies its state machine in the cluster. */
@@ -225,8 +226,12 @@ public final class Service {
      * @throws IllegalArgumentException if the member has not registered this service
      */
     public ServiceClient of(Member member) {
+        return new MachineClient(this, machineOn(member));
+    }
+
+    Machine<Command<?>, Outcome> machineOn(Member member) {
         try {
-            return new MachineClient(this, member.machine(type));
+            return member.machine(type);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "Member " + member.self() + " does not run this declaration of " + this

@@ -43,10 +43,21 @@ abstract class ServiceMachine<W, V> extends QueryableService<V> {
     @Override
     public final Outcome apply(CommandContext context, Command<?> command) {
         migrate(context);
-        if (command instanceof CommandCodec.Keyed keyed) {
-            return applyOnce(context, keyed.key(), keyed.command());
+        Command<?> declared = command instanceof CommandCodec.Keyed keyed ? keyed.command() : command;
+        RequestStats stats = statsOf(service.declarations().request(declared.getClass()));
+        try {
+            Outcome outcome = command instanceof CommandCodec.Keyed keyed
+                    ? applyOnce(context, keyed.key(), declared)
+                    : handle(context, declared);
+            stats.ended(outcome);
+            return outcome;
+        } catch (CommandRejectedException e) {
+            stats.rejected();
+            throw e;
+        } catch (RuntimeException e) {
+            stats.failed(Causes.describe(e));
+            throw e;
         }
-        return handle(context, command);
     }
 
     private Outcome applyOnce(CommandContext context, RequestKey key, Command<?> command) {
@@ -65,7 +76,7 @@ abstract class ServiceMachine<W, V> extends QueryableService<V> {
         RequestType type = service.declarations().request(command.getClass());
         requireActiveVersion(type, command, context);
         Store.Work<W, Outcome> work = state -> {
-            Object value = handlers.ofCommand(type).handle(state, command, context);
+            Object value = statsOf(type).time(() -> handlers.ofCommand(type).handle(state, command, context));
             return new Outcome.Result(type.name(), value, type.result().freeze(value), schemaChecksum());
         };
         try {

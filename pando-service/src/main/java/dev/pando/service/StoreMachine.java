@@ -64,6 +64,9 @@ final class StoreMachine<W, V> extends ServiceMachine<W, V>
 
     @Override
     public ConcurrentQueryable.Read<EncodedOutcome> beginRead(Query<?> query) {
+        if (query instanceof QueryCodec.OfTool tool) {
+            return beginBuiltIn(tool, store);
+        }
         return store.beginRead(state -> run(query, state));
     }
 

@@ -4,8 +4,11 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import dev.pando.service.store.Attempt;
+import dev.pando.service.store.Browsable;
+import dev.pando.service.store.Browse;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
+import dev.pando.service.store.RowPage;
 import dev.pando.service.tables.Changes;
 import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
@@ -26,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The store of a service with {@link Tables}. The leader keeps a batch's changes beside the applied rows, so an
  * evaluation never writes to the {@link RowStore}. Used on the state machine thread.
  */
-final class TableStore implements EffectStore<Transaction, ReadTransaction> {
+final class TableStore implements EffectStore<Transaction, ReadTransaction>, Browsable {
     private final TableReader.Catalog catalog;
     private final RowStore applied;
 
@@ -111,6 +114,16 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction> {
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<ReadTransaction, T> query) {
         return applied.beginRead(rows -> read(rows, TableStore::checkInterrupt, query));
+    }
+
+    @Override
+    public boolean hasSql() {
+        return false;
+    }
+
+    @Override
+    public ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
+        return applied.beginRead(rows -> new TableBrowser(catalog.codecs()).browse(request, rows));
     }
 
     private static void checkInterrupt() {

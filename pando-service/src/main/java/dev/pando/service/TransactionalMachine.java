@@ -70,7 +70,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         this.declaredVersion = declaredVersion;
         this.keys = new StoredKeys(store.records());
         this.applied = new EffectChain(lastEffect == null ? 0 : Codec.longs().decode(lastEffect));
-        this.commands = new CommandEvaluator<>(handlers, store, keys, timeoutNanos);
+        this.commands = new CommandEvaluator<>(handlers, store, keys, timeoutNanos, this::statsOf);
         this.deadlines = new DeadlineEvaluator<>(handlers, store, timeoutNanos);
         publishReadyVersion();
     }
@@ -158,6 +158,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     @Override
     public Outcome applyEffect(CommandContext context, ByteBuffer encoded) {
         Effect effect = applied.follow(encoded);
+        count(effect);
         if (effect.ending() != Effect.Ending.RETURNED) {
             if (effect.name().equals(Effect.MIGRATION)) {
                 store.applyFailedMigration();
@@ -173,6 +174,19 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         }
         effect.wakes().forEach(wake -> wake.repeatOn(context));
         return new Outcome.Evaluated(effect.outcome());
+    }
+
+    /** Every member counts the commands, so that any console shows a failing handler. */
+    private void count(Effect effect) {
+        RequestStats stats = findStats(effect.name());
+        if (stats == null) {
+            return; // a migration, a deadline, or the command of another release
+        }
+        switch (effect.ending()) {
+            case RETURNED -> stats.ended(effect.outcome());
+            case REJECTED -> stats.rejected();
+            case FAILED -> stats.failed(new String(effect.outcome(), UTF_8));
+        }
     }
 
     @Override
@@ -219,6 +233,9 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
 
     @Override
     public ConcurrentQueryable.Read<EncodedOutcome> beginRead(Query<?> query) {
+        if (query instanceof QueryCodec.OfTool tool) {
+            return beginBuiltIn(tool, store);
+        }
         return store.beginRead(state -> run(query, state));
     }
 

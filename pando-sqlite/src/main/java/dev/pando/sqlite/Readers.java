@@ -3,6 +3,8 @@ package dev.pando.sqlite;
 import dev.pando.Cancellation;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.service.Store;
+import dev.pando.service.store.Browse;
+import dev.pando.service.store.RowPage;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,6 +32,10 @@ final class Readers {
     <T> ConcurrentQueryable.Read<T> beginOnLink(Store.Work<Link, T> work) {
         Link pooled = idle.pollFirst();
         Link link = pooled == null ? links.openForReading(file) : pooled;
+        return pinned(link, work, () -> release(link));
+    }
+
+    private static <T> ConcurrentQueryable.Read<T> pinned(Link link, Store.Work<Link, T> work, Runnable release) {
         try {
             link.pin();
         } catch (RuntimeException e) {
@@ -45,9 +51,15 @@ final class Readers {
 
             @Override
             public void close() {
-                release(link);
+                release.run();
             }
         };
+    }
+
+    /** Uses a connection of its own, because it lowers that connection's limits. */
+    ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
+        Link link = links.openForReading(file);
+        return pinned(link, own -> new SqlBrowser(own).browse(request), link::close);
     }
 
     private void release(Link link) {

@@ -3,8 +3,10 @@ package dev.pando.sqlite;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
 import dev.pando.service.store.Attempt;
+import dev.pando.service.store.Browse;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
+import dev.pando.service.store.RowPage;
 import dev.pando.sqlite.internal.changes.ChangesReader;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -138,6 +140,10 @@ final class RecordedDatabase implements AutoCloseable {
 
     <T> ConcurrentQueryable.Read<T> beginRead(EffectStore.Lookup<Connection, T> query) {
         return readers.beginOnLink(reader -> QueryBackend.run(reader, query));
+    }
+
+    ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
+        return readers.beginBrowse(request);
     }
 
     Callable<Set<Path>> checkpoint(Path empty) {

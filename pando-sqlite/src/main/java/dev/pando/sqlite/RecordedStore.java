@@ -3,8 +3,11 @@ package dev.pando.sqlite;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
 import dev.pando.service.store.Attempt;
+import dev.pando.service.store.Browsable;
+import dev.pando.service.store.Browse;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
+import dev.pando.service.store.RowPage;
 import dev.pando.service.store.StoreProvider;
 import dev.pando.sqlite.internal.changes.Changes;
 import java.io.IOException;
@@ -16,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 
 /** The store of one transactional service on one member. Runs on the state machine thread. */
-final class RecordedStore implements EffectStore<Connection, Connection> {
+final class RecordedStore implements EffectStore<Connection, Connection>, Browsable {
     private final RecordedDatabase database;
     private final RecordedMigrations migrations;
 
@@ -104,6 +107,16 @@ final class RecordedStore implements EffectStore<Connection, Connection> {
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<Connection, T> query) {
         return migrations.readable().beginRead(query);
+    }
+
+    @Override
+    public boolean hasSql() {
+        return true;
+    }
+
+    @Override
+    public ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
+        return migrations.readable().beginBrowse(request);
     }
 
     @Override

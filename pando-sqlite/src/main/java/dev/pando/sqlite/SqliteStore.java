@@ -4,6 +4,9 @@ import dev.pando.CommandContext;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
 import dev.pando.service.Store;
+import dev.pando.service.store.Browsable;
+import dev.pando.service.store.Browse;
+import dev.pando.service.store.RowPage;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * finds a mistake in their SQL before the version becomes active. The preview also serves the queries that reach a new
  * cluster before its schema's log entry.
  */
-final class SqliteStore implements Store<Connection, Connection> {
+final class SqliteStore implements Store<Connection, Connection>, Browsable {
     static final String FILE = "data.db";
     static final String PREVIEW_FILE = "preview.db";
 
@@ -132,6 +135,16 @@ final class SqliteStore implements Store<Connection, Connection> {
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Work<Connection, T> work) {
         return readable().readers.begin(work);
+    }
+
+    @Override
+    public boolean hasSql() {
+        return true;
+    }
+
+    @Override
+    public ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
+        return readable().readers.beginBrowse(request);
     }
 
     @Override

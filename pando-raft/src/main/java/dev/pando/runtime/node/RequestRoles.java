@@ -8,6 +8,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.env.MemberLogger;
@@ -85,9 +86,10 @@ final class RequestRoles {
         return highestRole(machine, commands, AccessRole.WRITE);
     }
 
-    /** Returns null if the codec fails. */
+    /** Returns null if the codec fails. Only the codec of a service knows the roles of typed queries. */
     @Nullable AccessRole ofQuery(Packet.Query query) {
-        return query.isTyped()
+        MachineType<?, ?> type = registry.type(query.machine());
+        return query.isTyped() && (type == null || !(type.commands() instanceof LevelAwareCodec))
                 ? AccessRole.READ
                 : highestRole(query.machine(), List.of(query.query()), AccessRole.READ);
     }

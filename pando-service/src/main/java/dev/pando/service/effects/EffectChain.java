@@ -63,6 +63,15 @@ public final class EffectChain {
         return Effect.decode(in);
     }
 
+    public static boolean isEffect(ByteBuffer in) {
+        return in.hasRemaining() && in.get(in.position()) == FORM;
+    }
+
+    /** Decodes an effect for display, whatever its predecessor is. */
+    public static Effect decode(ByteBuffer in) {
+        return Effect.decode(in.position(in.position() + HEADER_BYTES));
+    }
+
     private long idOf(ByteBuffer next) {
         CRC32C checksum = new CRC32C();
         checksum.update(next);

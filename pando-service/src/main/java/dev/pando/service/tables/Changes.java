@@ -24,8 +24,13 @@ public final class Changes {
         return out.array();
     }
 
+    /** @param encoded changes of any store that are not empty */
+    public static boolean areOfTables(byte[] encoded) {
+        return encoded[0] == FORMAT;
+    }
+
     public static List<Row> decode(byte[] encoded) {
-        if (encoded[0] != FORMAT) {
+        if (!areOfTables(encoded)) {
             throw new IllegalStateException(
                     "The changes have format " + encoded[0] + ", but those of tables have format " + FORMAT
                             + ". Run the service with the kind of store that it was created with.");

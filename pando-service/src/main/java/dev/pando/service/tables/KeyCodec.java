@@ -68,6 +68,32 @@ public final class KeyCodec<K> {
         return out.toArray();
     }
 
+    /** Returns the prefix of the keys that start with parts that a person has typed. A last text may be incomplete. */
+    public byte[] encodeTypedPrefix(List<String> texts) {
+        if (texts.size() > parts.size()) {
+            throw new IllegalArgumentException("The prefix has " + texts.size() + " parts, but a key of table '" + table
+                    + "' has " + parts.size() + ".");
+        }
+        KeyBuffer out = new KeyBuffer(start);
+        for (int i = 0; i < texts.size(); i++) {
+            parts.get(i).write(parse(i, texts.get(i)), out);
+        }
+        byte[] prefix = out.toArray();
+        boolean endsWithText = !texts.isEmpty() && parts.get(texts.size() - 1) == KeyPart.TEXT;
+        return endsWithText ? Arrays.copyOf(prefix, prefix.length - 1) : prefix;
+    }
+
+    private Object parse(int position, String text) {
+        try {
+            return parts.get(position).parse(text);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "Part " + (position + 1) + " of the prefix does not fit the keys of table '" + table
+                            + "'. Write it as the table's rows show it.",
+                    e);
+        }
+    }
+
     public boolean startsWithInstant() {
         return parts.get(0) == KeyPart.INSTANT;
     }

@@ -7,6 +7,8 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -217,6 +219,29 @@ enum KeyPart {
     /** Returns whether the next part has this encoding. */
     final boolean isNext(ByteBuffer in) {
         return in.hasRemaining() && in.get(in.position()) == tag;
+    }
+
+    /** Returns the encoding of the next part. */
+    static KeyPart next(ByteBuffer in) {
+        return Arrays.stream(values())
+                .filter(part -> part.isNext(in))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("A key has a part of an unknown type."));
+    }
+
+    /** Converts the text that a person has typed for a part. Throws a {@link RuntimeException} if it does not fit. */
+    final Object parse(String text) {
+        return switch (this) {
+            case TEXT -> text;
+            case INTEGER -> Long.valueOf(text);
+            case FLOATING -> Double.valueOf(text);
+            case DECIMAL -> new BigDecimal(text);
+            case BOOLEAN -> List.of(false, true).get(List.of("false", "true").indexOf(text));
+            case ID -> UUID.fromString(text);
+            case INSTANT -> Instant.parse(text);
+            case DATE_AND_TIME -> LocalDateTime.parse(text);
+            case DATE -> LocalDate.parse(text);
+        };
     }
 
     /** Reads the next part, which must have this encoding. */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the values of one declared type as JSON. Thread-safe. */
 public final class JsonType {
+    private final JavaType type;
     private final String name;
     private final ObjectMapper complete;
     private final ObjectWriter writer;
@@ -34,7 +35,7 @@ public final class JsonType {
 
     private JsonType(JavaType declared, ObjectMapper complete, boolean isRequest) {
         this.complete = complete;
-        JavaType type = complete.constructType(PlainTypes.of(declared));
+        this.type = complete.constructType(PlainTypes.of(declared));
         ObjectReader partial = complete.readerFor(type).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         this.name = type.toCanonical();
         this.writer = complete.writerFor(type).without(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
@@ -113,6 +114,23 @@ public final class JsonType {
     /** Returns a copy of a mapper that writes each map in the map's own order. */
     static ObjectMapper keepingOrder(ObjectMapper mapper) {
         return mapper.copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+    }
+
+    JavaType type() {
+        return type;
+    }
+
+    ObjectMapper mapper() {
+        return complete;
+    }
+
+    /** Returns a reader that gives a sorted collection its natural order, whatever order the JSON has. */
+    ObjectReader reorderingReader() {
+        return reorderingReader;
+    }
+
+    public boolean isVoid() {
+        return type.hasRawClass(Void.class);
     }
 
     public byte[] encode(@Nullable Object value) {

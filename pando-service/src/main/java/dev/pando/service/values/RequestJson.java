@@ -3,6 +3,7 @@ package dev.pando.service.values;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,10 @@ public final class RequestJson {
     private final @Nullable JsonType reduced;
 
     private final boolean mayBeSorted;
+    private final TypedJson typed;
+
+    /** Null until it is first needed. */
+    private volatile @Nullable String example;
 
     /** @throws IllegalArgumentException if the mapper cannot write or read a part of the type */
     public RequestJson(Class<?> request, ObjectMapper mapper) {
@@ -29,6 +34,7 @@ public final class RequestJson {
         FieldEncoding reduction = new FieldEncoding(complete.constructType(request), complete, /* addsFields= */ false);
         this.exact = JsonType.ofRequest(type, JsonType.exact(type, own));
         this.original = JsonType.ofRequest(type, complete);
+        this.typed = new TypedJson(exact.reorderingReader());
         this.reduced = reduction.changesAnything()
                 ? JsonType.ofRequest(type, JsonType.keepingOrder(complete).registerModule(reduction))
                 : null;
@@ -78,6 +84,25 @@ public final class RequestJson {
     /** @param isExact false to decode as release 0.5 does */
     public @Nullable Object decode(byte[] json, boolean isExact) {
         return isExact ? exact.decodeInAnyOrder(json) : original.decode(json);
+    }
+
+    /** @throws InvalidJsonException if JSON from outside the application is not a request of this type */
+    public Object decodeTyped(byte[] json) {
+        return typed.decode(json);
+    }
+
+    public ObjectNode schema(JsonSchemas schemas) {
+        return schemas.of(exact);
+    }
+
+    /** Returns JSON with a placeholder for each field. */
+    public String example() {
+        String known = example;
+        if (known == null) {
+            known = JsonExample.of(exact);
+            example = known;
+        }
+        return known;
     }
 
     /** Returns the checksum for a request key. A retry may come from another release than the first attempt. */

@@ -1,0 +1,125 @@
+package dev.pando.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.ConcurrentQueryable;
+import dev.pando.OverloadedException;
+import dev.pando.service.store.Browsable;
+import dev.pando.service.store.Browse;
+import dev.pando.service.store.RowPage;
+import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.ExactJson;
+import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.Overview;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the {@link BuiltIn} queries of one instance of a service. They begin on the state machine thread. */
+final class BuiltInQueries {
+    /** Leaves most of a member's query threads to the application. */
+    private static final int MAX_BROWSING = 2;
+
+    private final Service service;
+    private final Collection<RequestStats> stats;
+    private final Semaphore browsing = new Semaphore(MAX_BROWSING);
+
+    BuiltInQueries(Service service, Collection<RequestStats> stats) {
+        this.service = service;
+        this.stats = stats;
+    }
+
+    /** @param store null if the service's data cannot be browsed */
+    ConcurrentQueryable.Read<EncodedOutcome> begin(BuiltIn query, @Nullable Browsable store) {
+        ConcurrentQueryable.Read<JsonNode> read = beginOrReject(query, store);
+        return new ConcurrentQueryable.Read<>() {
+            @Override
+            public EncodedOutcome run() throws Exception {
+                return new EncodedOutcome(encodedResultOf(read), service.type().results());
+            }
+
+            @Override
+            public void close() {
+                read.close();
+            }
+        };
+    }
+
+    private static byte[] encodedResultOf(ConcurrentQueryable.Read<JsonNode> read) throws Exception {
+        try {
+            return BuiltIn.encodeResult(Objects.requireNonNull(read.run()));
+        } catch (IllegalArgumentException mistake) {
+            return BuiltIn.encodeMistake(mistake);
+        }
+    }
+
+    private ConcurrentQueryable.Read<JsonNode> beginOrReject(BuiltIn query, @Nullable Browsable store) {
+        return switch (query.name()) {
+            case BuiltIn.DESCRIBE -> () -> ExactJson.treeOf(describe(store));
+            case BuiltIn.PREPARE ->
+                () -> ExactJson.treeOf(prepare(ExactJson.convert(query.arguments(), BuiltIn.Unprepared.class)));
+            case BuiltIn.BROWSE -> store == null ? rejection(notBrowsable()) : beginBrowse(query, store);
+            default -> rejection("This member's release of Pando does not know the built-in query. Upgrade it.");
+        };
+    }
+
+    private static ConcurrentQueryable.Read<JsonNode> rejection(String message) {
+        return () -> {
+            throw new IllegalArgumentException(message);
+        };
+    }
+
+    private String notBrowsable() {
+        return "The data of " + service + " is neither in tables nor in SQLite, so only its own queries can read it.";
+    }
+
+    private Overview describe(@Nullable Browsable store) {
+        String data = "none";
+        if (store != null) {
+            data = store.hasSql() ? "sql" : "tables";
+        }
+        return new Overview(
+                service.name(), data, stats.stream().map(RequestStats::read).toList());
+    }
+
+    private BuiltIn.Prepared prepare(BuiltIn.Unprepared request) {
+        RequestType type = service.declarations().typedRequest(request.request());
+        Object decoded = type.body().decodeTyped(request.json().getBytes(UTF_8));
+        if (type.kind() == JsonService.Kind.QUERY) {
+            return new BuiltIn.Prepared(
+                    type.kind(), type.hasResult(), service.queries().queries().encode((Query<?>) decoded));
+        }
+        Command<?> command = (Command<?>) decoded;
+        String key = request.key();
+        Command<?> keyed = key == null ? command : RequestKeying.of(key).apply(service, type, command);
+        return new BuiltIn.Prepared(
+                type.kind(), type.hasResult(), service.type().commands().encode(keyed));
+    }
+
+    private ConcurrentQueryable.Read<JsonNode> beginBrowse(BuiltIn query, Browsable store) {
+        ConcurrentQueryable.Read<RowPage> pinned =
+                store.beginBrowse(ExactJson.convert(query.arguments(), Browse.class));
+        return new ConcurrentQueryable.Read<>() {
+            @Override
+            public JsonNode run() throws Exception {
+                boolean isAdmitted = browsing.tryAcquire();
+                if (!isAdmitted) {
+                    throw new OverloadedException("This member already runs " + MAX_BROWSING
+                            + " requests for the data of " + service + ". Retry in a few seconds.");
+                }
+                try {
+                    return Objects.requireNonNull(pinned.run()).json();
+                } finally {
+                    browsing.release();
+                }
+            }
+
+            @Override
+            public void close() {
+                pinned.close();
+            }
+        };
+    }
+}

@@ -1,0 +1,112 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.AccessRole;
+import dev.pando.Consistency;
+import dev.pando.Machine;
+import dev.pando.Member;
+import dev.pando.Queries;
+import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.JsonCalls;
+import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.Reply;
+import dev.pando.service.values.JsonSchemas;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Describes and calls a service through JSON, with the types that it declares. Immutable. */
+record DeclaredJson(Service service) implements JsonService {
+    @Override
+    public String name() {
+        return service.name();
+    }
+
+    @Override
+    public List<Request> requests() {
+        return service.declarations().requests().stream()
+                .map(type -> new Request(type.name(), type.kind(), roleOf(type), type.hasResult()))
+                .toList();
+    }
+
+    private static AccessRole roleOf(RequestType type) {
+        return type.kind() == Kind.QUERY ? AccessRole.READ : Objects.requireNonNullElse(type.role(), AccessRole.WRITE);
+    }
+
+    @Override
+    public RequestSchemas schemasOf(Request request, JsonSchemas schemas) {
+        RequestType type = service.declarations().typedRequest(request.name());
+        return new RequestSchemas(type.body().schema(schemas), schemas.of(type.result()));
+    }
+
+    @Override
+    public Map<String, ObjectNode> errorSchemas(JsonSchemas schemas) {
+        Map<String, ObjectNode> byName = new LinkedHashMap<>();
+        service.declarations().errors().forEach(error -> byName.put(error.name(), error.schema(schemas)));
+        return byName;
+    }
+
+    @Override
+    public JsonCalls on(Member member) {
+        Machine<Command<?>, Outcome> machine = service.machineOn(member);
+        return new Calls(service, machine, machine.queries(service.queries()));
+    }
+
+    private record Calls(
+            Service service, Machine<Command<?>, Outcome> machine, Queries<Query<?>, EncodedOutcome> queries)
+            implements JsonCalls {
+        @Override
+        public CompletableFuture<Reply> submit(String command, byte[] json, @Nullable String key) {
+            return Futures.convert(
+                    () -> machine.submitAsync(commandOf(command, json, key)),
+                    outcome -> Reply.of(command, encode(command, outcome)));
+        }
+
+        private Command<?> commandOf(String name, byte[] json, @Nullable String key) {
+            RequestType type = service.declarations().request(name, Command.class);
+            Command<?> command = (Command<?>) type.body().decodeTyped(json);
+            return key == null ? command : RequestKeying.of(key).apply(service, type, command);
+        }
+
+        /** Later commands may have changed a result on the heap since it was frozen. */
+        private byte[] encode(String command, Outcome outcome) {
+            if (outcome instanceof Outcome.Result result && result.frozen != null) {
+                return OutcomeJson.ofEncodedResult(command, result.frozen);
+            }
+            return service.type().results().encode(outcome);
+        }
+
+        @Override
+        public CompletableFuture<Reply> read(String query, byte[] json, Consistency consistency) {
+            return Futures.convert(
+                    () -> queries.readAsync(queryOf(query, json), consistency),
+                    outcome -> Reply.of(query, outcome.json()));
+        }
+
+        @Override
+        public CompletableFuture<Optional<Reply>> awaitChange(
+                String query, byte[] json, long checksum, Duration timeout) {
+            return Futures.convert(
+                    () -> queries.awaitAsync(new QueryCodec.Changed(checksum, queryOf(query, json)), timeout),
+                    changed -> changed.map(outcome -> Reply.of(query, outcome.json())));
+        }
+
+        private Query<?> queryOf(String name, byte[] json) {
+            return (Query<?>)
+                    service.declarations().request(name, Query.class).body().decodeTyped(json);
+        }
+
+        @Override
+        public CompletableFuture<JsonNode> run(BuiltIn query, Consistency consistency) {
+            return Futures.convert(
+                    () -> queries.readAsync(new QueryCodec.OfTool(query), consistency),
+                    outcome -> BuiltIn.decodeResult(outcome.json()));
+        }
+    }
+}

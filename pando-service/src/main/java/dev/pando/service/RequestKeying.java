@@ -1,0 +1,24 @@
+package dev.pando.service;
+
+import dev.pando.service.keys.RequestKey;
+import dev.pando.service.values.Fingerprint;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A caller's request key, before it is attached to a command.
+ *
+ * @param request what identifies the command; null if its components do
+ */
+record RequestKeying(UUID id, @Nullable String request) {
+    /** @throws IllegalArgumentException if the key is blank or too long */
+    static RequestKeying of(String key) {
+        return new RequestKeying(RequestKey.idOf(key), null);
+    }
+
+    Command<?> apply(Service service, RequestType type, Command<?> command) {
+        long content = request == null ? type.body().fingerprint(command) : Fingerprint.ofText(request);
+        long fingerprint = Fingerprint.combine(Fingerprint.ofText(type.name()), content);
+        return new CommandCodec.Keyed(new RequestKey(id, fingerprint, service.keyLimits()), command);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.pando.service.store;
+
+import java.util.List;
+
+/**
+ * An administrator's request to look at a service's data.
+ *
+ * @param text a table's name for {@link Kind#ROWS}, or the statement for {@link Kind#SQL}
+ * @param prefix the first parts of the keys to list, as text
+ * @param after the {@link RowPage#next} of the previous page; empty for the first
+ * @param limit the most rows to return
+ */
+public record Browse(Kind kind, String text, List<String> prefix, String after, int limit) {
+    public static final int DEFAULT_LIMIT = 100;
+    public static final int MAX_LIMIT = 1_000;
+
+    /** How long a request may run. */
+    public static final int TIMEOUT_SECONDS = 5;
+
+    public enum Kind {
+        /** The names of the tables. */
+        TABLES,
+        ROWS,
+        SQL
+    }
+
+    public Browse {
+        if (limit < 1 || limit > MAX_LIMIT) {
+            throw new IllegalArgumentException("The limit must be 1 to " + MAX_LIMIT + " rows, but was " + limit + ".");
+        }
+        prefix = List.copyOf(prefix);
+    }
+
+    public static Browse tables() {
+        return new Browse(Kind.TABLES, "", List.of(), "", MAX_LIMIT);
+    }
+
+    public static Browse sql(String statement, int limit) {
+        return new Browse(Kind.SQL, statement, List.of(), "", limit);
+    }
+
+    public IllegalArgumentException invalidPosition() {
+        return new IllegalArgumentException(
+                "The position after which to continue is invalid. Use the one that the previous page has returned.");
+    }
+}

@@ -1,0 +1,89 @@
+package dev.pando.service.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a {@link Browse}, which is bounded in rows and in size. Not thread-safe. */
+public final class RowPage {
+    /** A longer value is truncated. */
+    public static final int MAX_CELL_LENGTH = 32 << 10;
+
+    /** A page ends with the row that reaches this many characters. */
+    private static final int MAX_LENGTH = 256 << 10;
+
+    /** What remains of each value once the page has reached that size. */
+    private static final int LAST_CELL_LENGTH = 100;
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private final ObjectNode json = NODES.objectNode();
+    private final ArrayNode rows;
+    private final int limit;
+    private long length;
+
+    public RowPage(List<String> columns, int limit) {
+        columns.forEach(json.putArray("columns")::add);
+        this.rows = json.putArray("rows");
+        this.limit = limit;
+        json.put("more", false).putNull("next");
+    }
+
+    public boolean isFull() {
+        return rows.size() >= limit || length >= MAX_LENGTH;
+    }
+
+    public int size() {
+        return rows.size();
+    }
+
+    public void beginRow() {
+        rows.addArray();
+    }
+
+    /** Adds a value to the last row: null, a number, a text or a blob. */
+    public void addCell(@Nullable Object value) {
+        int maxLength = length < MAX_LENGTH ? MAX_CELL_LENGTH : LAST_CELL_LENGTH;
+        if (value instanceof String text) {
+            addCell(text.length() <= maxLength ? NODES.textNode(text) : truncated(text, maxLength));
+        } else if (value instanceof byte[] blob) {
+            byte[] start = Arrays.copyOf(blob, Math.min(blob.length, maxLength));
+            addCell(NODES.objectNode()
+                    .put("base64", Base64.getEncoder().encodeToString(start))
+                    .put("length", blob.length));
+        } else if (value instanceof Double real) {
+            addCell(NODES.numberNode(real));
+        } else {
+            addCell(value == null ? NODES.nullNode() : NODES.numberNode(((Number) value).longValue()));
+        }
+    }
+
+    /** Adds a value to the last row. Its size must be within {@link #MAX_CELL_LENGTH}. */
+    public void addCell(JsonNode value) {
+        length += value.toString().length();
+        ((ArrayNode) rows.get(rows.size() - 1)).add(value);
+    }
+
+    private static JsonNode truncated(String text, int maxLength) {
+        int end = Character.isHighSurrogate(text.charAt(maxLength - 1)) ? maxLength - 1 : maxLength;
+        return NODES.objectNode().put("truncated", text.substring(0, end)).put("length", text.length());
+    }
+
+    /**
+     * Notes that more rows follow.
+     *
+     * @param position where a request for them continues; null if none can
+     */
+    public void next(@Nullable String position) {
+        json.put("more", true).put("next", position);
+    }
+
+    public ObjectNode json() {
+        return json;
+    }
+}

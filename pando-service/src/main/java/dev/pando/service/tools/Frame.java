@@ -1,0 +1,73 @@
+package dev.pando.service.tools;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The encoding that commands and queries share: a form byte, the length of the declared name in one byte, that name,
+ * a header whose size the form determines, and the request as JSON.
+ */
+public final class Frame {
+    /** A command or query without a header. */
+    public static final byte PLAIN = 1;
+
+    /** A command whose header is a {@code RequestKey}. */
+    public static final byte KEYED = 2;
+
+    /** A query whose header is the checksum of the outcome that its caller already has. */
+    public static final byte CHANGED = 3;
+
+    /** A {@link BuiltIn} query, which has no header. An effect has the form 4. */
+    public static final byte BUILT_IN = 5;
+
+    private Frame() {}
+
+    public static byte[] encode(byte form, String name, byte[] header, byte[] json) {
+        byte[] nameBytes = name.getBytes(US_ASCII);
+        return ByteBuffer.allocate(2 + nameBytes.length + header.length + json.length)
+                .put(form)
+                .put((byte) nameBytes.length)
+                .put(nameBytes)
+                .put(header)
+                .put(json)
+                .array();
+    }
+
+    public static byte[] encode(byte form, String name, byte[] json) {
+        return encode(form, name, new byte[0], json);
+    }
+
+    public static byte[] encode(BuiltIn query) {
+        return encode(BUILT_IN, query.name(), ExactJson.bytes(query.arguments()));
+    }
+
+    /** Reads the form, which must be {@link #PLAIN} or the given one, and returns whether a header follows the name. */
+    public static boolean readForm(ByteBuffer bytes, byte withHeader) {
+        byte form = bytes.get();
+        if (form != PLAIN && form != withHeader) {
+            throw malformed();
+        }
+        return form == withHeader;
+    }
+
+    public static String readName(ByteBuffer bytes) {
+        byte[] name = new byte[Byte.toUnsignedInt(bytes.get())];
+        bytes.get(name);
+        return new String(name, US_ASCII);
+    }
+
+    public static byte[] readJson(ByteBuffer bytes) {
+        byte[] json = new byte[bytes.remaining()];
+        bytes.get(json);
+        return json;
+    }
+
+    public static int headerOffset(byte[] frame) {
+        return 2 + Byte.toUnsignedInt(frame[1]);
+    }
+
+    public static IllegalArgumentException malformed() {
+        return new IllegalArgumentException("The bytes are not a request of a service. Call it through Service.of().");
+    }
+}

@@ -1,0 +1,56 @@
+package dev.pando.service.tools;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Codec;
+import dev.pando.Consistency;
+import dev.pando.Machine;
+import dev.pando.MachineType;
+import dev.pando.PandoClient;
+import dev.pando.Queries;
+import dev.pando.QueryType;
+import dev.pando.internal.service.Evaluator;
+import dev.pando.service.store.Browse;
+
+/** Calls a service from a process that lacks its classes. The members check and encode the JSON. Thread-safe. */
+public final class RemoteService {
+    /** The kind of state machine that callers state, and that a service has unless it is transactional. */
+    public static final String KIND = "service";
+
+    private final Machine<byte[], byte[]> commands;
+    private final Queries<byte[], byte[]> queries;
+
+    public RemoteService(PandoClient client, String name) {
+        this.commands = client.machine(new MachineType<>(name, Codec.bytes(), Codec.bytes(), KIND));
+        this.queries = commands.queries(new QueryType<>(Codec.bytes(), Codec.bytes()));
+    }
+
+    /** Returns whether a state machine of a kind is a service. */
+    public static boolean isService(String kind) {
+        return kind.equals(KIND) || kind.equals(Evaluator.KIND);
+    }
+
+    public Overview describe() {
+        return ExactJson.convert(run(BuiltIn.describe(), Consistency.LOCAL), Overview.class);
+    }
+
+    /** @throws IllegalArgumentException if the service has no such request, or the JSON or the key does not fit it */
+    public BuiltIn.Prepared prepare(BuiltIn.Unprepared request) {
+        return ExactJson.convert(run(BuiltIn.prepare(request), Consistency.LOCAL), BuiltIn.Prepared.class);
+    }
+
+    /** @param consistency applies if the request is a query */
+    public Reply call(String name, BuiltIn.Prepared request, Consistency consistency) {
+        boolean isCommand = request.kind() == JsonService.Kind.COMMAND;
+        byte[] outcome = isCommand ? commands.submit(request.frame()) : queries.read(request.frame(), consistency);
+        return Reply.of(name, outcome);
+    }
+
+    /** @throws IllegalArgumentException if the request does not fit the service's data */
+    public JsonNode browse(Browse request, Consistency consistency) {
+        return run(BuiltIn.browse(request), consistency);
+    }
+
+    private JsonNode run(BuiltIn query, Consistency consistency) {
+        return BuiltIn.decodeResult(queries.read(Frame.encode(query), consistency));
+    }
+}

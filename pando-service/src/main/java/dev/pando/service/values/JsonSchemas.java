@@ -1,0 +1,262 @@
+package dev.pando.service.values;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the JSON Schema of declared types from the serializers of their mapper, for an OpenAPI 3.1 document. It
+ * collects each class as a named component. A type with its own serializer may be any JSON. Not thread-safe.
+ */
+public final class JsonSchemas {
+    public static final String REFERENCE = "#/components/schemas/";
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    /** Ends a generic type that nests itself without end. */
+    private static final int MAX_COMPONENTS = 2_000;
+
+    private static final Map<Class<?>, Scalar> SCALARS = Map.ofEntries(
+            Map.entry(Boolean.class, new Scalar("boolean", "")),
+            Map.entry(Byte.class, new Scalar("integer", "int32")),
+            Map.entry(Short.class, new Scalar("integer", "int32")),
+            Map.entry(Integer.class, new Scalar("integer", "int32")),
+            Map.entry(OptionalInt.class, new Scalar("integer", "int32")),
+            Map.entry(Long.class, new Scalar("integer", "int64")),
+            Map.entry(OptionalLong.class, new Scalar("integer", "int64")),
+            Map.entry(BigInteger.class, new Scalar("integer", "")),
+            Map.entry(Float.class, new Scalar("number", "float")),
+            Map.entry(Double.class, new Scalar("number", "double")),
+            Map.entry(OptionalDouble.class, new Scalar("number", "double")),
+            Map.entry(BigDecimal.class, new Scalar("number", "")),
+            Map.entry(UUID.class, new Scalar("string", "uuid")),
+            Map.entry(Instant.class, new Scalar("string", "date-time")),
+            Map.entry(OffsetDateTime.class, new Scalar("string", "date-time")),
+            Map.entry(LocalDate.class, new Scalar("string", "date")),
+            Map.entry(byte[].class, new Scalar("string", "byte")));
+
+    private final String prefix;
+    private final ObjectNode components;
+
+    /** The name of each component, by its type and its case's tag. */
+    private final Map<String, String> names = new HashMap<>();
+
+    private record Scalar(String type, String format) {}
+
+    /** The property that names the case of a sealed type, and its value for one case. */
+    private record Tag(String property, String name) {}
+
+    /**
+     * @param prefix starts the name of each component
+     * @param components receives the components, under names that it does not have yet
+     */
+    public JsonSchemas(String prefix, ObjectNode components) {
+        this.prefix = prefix;
+        this.components = components;
+    }
+
+    public ObjectNode of(JsonType type) {
+        return of(type.type(), type.mapper());
+    }
+
+    private static @Nullable Scalar scalarOf(Class<?> type) {
+        Class<?> boxed = MethodType.methodType(type).wrap().returnType();
+        Scalar scalar = SCALARS.get(boxed);
+        boolean isText = scalar == null && Types.isScalar(boxed) && boxed != Void.class;
+        return isText ? new Scalar("string", "") : scalar;
+    }
+
+    /** Says in an error message what a value of a class must be. */
+    static String nounOf(Class<?> type) {
+        Scalar scalar = scalarOf(type);
+        if (scalar == null) {
+            return type.isArray() || Collection.class.isAssignableFrom(type) ? "an array" : "an object";
+        }
+        return switch (scalar.type) {
+            case "boolean" -> "true or false";
+            case "integer" -> "an integer";
+            case "number" -> "a number";
+            default -> type == String.class ? "a string" : "a string that holds " + exampleOf(type);
+        };
+    }
+
+    private static String exampleOf(Class<?> type) {
+        if (type == byte[].class) {
+            return "Base64";
+        }
+        String form = type.getPackageName().equals("java.time") ? ", in the form of ISO 8601" : "";
+        return "a value of type " + type.getSimpleName() + form;
+    }
+
+    private ObjectNode of(JavaType type, ObjectMapper mapper) {
+        Class<?> raw = type.getRawClass();
+        Scalar scalar = scalarOf(raw);
+        if (raw.isEnum()) {
+            return ofEnum(raw, mapper);
+        } else if (scalar != null) {
+            return Types.isOptionalNumber(raw) ? orNull(ofScalar(scalar)) : ofScalar(scalar);
+        } else if (raw == Optional.class) {
+            return orNull(of(type.containedTypeOrUnknown(0), mapper));
+        } else if (type.isMapLikeType()) {
+            return typed("object").set("additionalProperties", of(type.getContentType(), mapper));
+        } else if (type.isArrayType() || type.isCollectionLikeType()) {
+            return typed("array").set("items", of(type.getContentType(), mapper));
+        }
+        return Types.isOfJdk(raw) ? NODES.objectNode() : ofClass(type, mapper, null);
+    }
+
+    private static ObjectNode typed(String type) {
+        return NODES.objectNode().put("type", type);
+    }
+
+    private static ObjectNode ofScalar(Scalar scalar) {
+        return scalar.format.isEmpty() ? typed(scalar.type) : typed(scalar.type).put("format", scalar.format);
+    }
+
+    private static ObjectNode ofEnum(Class<?> type, ObjectMapper mapper) {
+        ArrayNode constants = NODES.arrayNode();
+        Stream.of(type.getEnumConstants()).forEach(constant -> constants.add(mapper.<JsonNode>valueToTree(constant)));
+        ObjectNode schema = constants.path(0).isTextual() ? typed("string") : NODES.objectNode();
+        return schema.set("enum", constants);
+    }
+
+    private static ObjectNode orNull(ObjectNode schema) {
+        ObjectNode either = NODES.objectNode();
+        either.putArray("anyOf").add(schema).add(typed("null"));
+        return either;
+    }
+
+    /** @param tag null unless the class is a case of a sealed type */
+    private ObjectNode ofClass(JavaType type, ObjectMapper mapper, @Nullable Tag tag) {
+        String key = type.toCanonical() + " " + tag;
+        String name = names.get(key);
+        if (name == null && names.size() >= MAX_COMPONENTS) {
+            return NODES.objectNode();
+        }
+        if (name == null) {
+            name = unusedName(prefix + nameOf(type));
+            names.put(key, name);
+            ObjectNode component = components.putObject(name); // before its parts, which may refer to it
+            component.setAll(componentOf(type, mapper, tag));
+        }
+        return NODES.objectNode().put("$ref", REFERENCE + name);
+    }
+
+    private static String nameOf(JavaType type) {
+        String arguments = type.getBindings().getTypeParameters().stream()
+                .map(argument -> argument.getRawClass().getSimpleName())
+                .collect(Collectors.joining());
+        return (type.getRawClass().getSimpleName() + arguments).replaceAll("[^A-Za-z0-9]", "");
+    }
+
+    private String unusedName(String wanted) {
+        String name = wanted;
+        for (int number = 2; components.has(name); number++) {
+            name = wanted + number;
+        }
+        return name;
+    }
+
+    private ObjectNode componentOf(JavaType type, ObjectMapper mapper, @Nullable Tag tag) {
+        SerializerProvider serializers = mapper.getSerializerProviderInstance();
+        AnnotatedMember whole = mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
+        if (whole != null) {
+            return of(whole.getType(), mapper);
+        }
+        try {
+            TypeSerializer tagging = tag == null ? serializers.findTypeSerializer(type) : null;
+            if (tagging != null && Modifier.isAbstract(type.getRawClass().getModifiers())) {
+                return ofCases(type, mapper, tagging);
+            }
+            JsonSerializer<?> serializer = serializers.findValueSerializer(type);
+            if (serializer instanceof BeanSerializerBase bean) {
+                return ofProperties(type, mapper, bean, tag);
+            }
+        } catch (JsonMappingException e) {
+            // The declaration has checked the type, so this concerns only a part that its mapper handles differently.
+        }
+        return NODES.objectNode();
+    }
+
+    private ObjectNode ofCases(JavaType type, ObjectMapper mapper, TypeSerializer tagging) {
+        ObjectNode schema = NODES.objectNode();
+        if (!type.getRawClass().isSealed() || tagging.getTypeInclusion() != JsonTypeInfo.As.PROPERTY) {
+            return schema;
+        }
+        ArrayNode cases = schema.putArray("oneOf");
+        ObjectNode mapping = schema.putObject("discriminator")
+                .put("propertyName", tagging.getPropertyName())
+                .putObject("mapping");
+        for (Class<?> found : casesOf(type.getRawClass()).toList()) {
+            if (found.isEnum()) {
+                return NODES.objectNode(); // an enum's constant has no property for the tag
+            }
+            Tag tag = new Tag(
+                    tagging.getPropertyName(), tagging.getTypeIdResolver().idFromValueAndType(null, found));
+            ObjectNode reference = ofClass(mapper.constructType(found), mapper, tag);
+            cases.add(reference);
+            mapping.put(tag.name, reference.path("$ref").asText());
+        }
+        return schema;
+    }
+
+    private static Stream<Class<?>> casesOf(Class<?> type) {
+        boolean hasCases = type.isSealed() && !type.isEnum();
+        Stream<Class<?>> own =
+                Modifier.isAbstract(type.getModifiers()) && !type.isEnum() ? Stream.empty() : Stream.of(type);
+        return hasCases
+                ? Stream.concat(own, Stream.of(type.getPermittedSubclasses()).flatMap(JsonSchemas::casesOf))
+                : own;
+    }
+
+    private ObjectNode ofProperties(JavaType type, ObjectMapper mapper, BeanSerializerBase bean, @Nullable Tag tag) {
+        ObjectNode schema = typed("object");
+        ObjectNode properties = schema.putObject("properties");
+        ArrayNode required = NODES.arrayNode();
+        if (tag != null) {
+            properties.set(
+                    tag.property, typed("string").set("enum", NODES.arrayNode().add(tag.name)));
+            required.add(tag.property);
+        }
+        bean.properties().forEachRemaining(property -> {
+            Class<?> raw = property.getType().getRawClass();
+            boolean isOptional = raw == Optional.class || Types.isOptionalNumber(raw);
+            boolean isNullable = !isOptional
+                    && Nulls.mayBeNull(type.getRawClass(), property.getMember().getName());
+            ObjectNode part = of(property.getType(), mapper);
+            properties.set(property.getName(), isNullable ? orNull(part) : part);
+            if (type.isRecordType() && !isOptional && !isNullable) {
+                required.add(property.getName());
+            }
+        });
+        return required.isEmpty() ? schema : schema.set("required", required);
+    }
+}

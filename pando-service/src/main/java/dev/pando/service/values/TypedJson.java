@@ -1,0 +1,164 @@
+package dev.pando.service.values;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.InputCoercionException;
+import com.fasterxml.jackson.core.exc.StreamReadException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes a request that a person or another language has written. Jackson would take a missing number for 0, and 1.5
+ * for 1. This class rejects both, and names the faulty field. Thread-safe.
+ */
+final class TypedJson {
+    /** Has Jackson's default limits, so that a huge number or deep nesting is rejected quickly. */
+    private static final JsonFactory PARSERS = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private static final byte[] NO_FIELDS = "{}".getBytes(UTF_8);
+    private static final int MAX_QUOTED_CHARS = 300;
+
+    private final ObjectReader reader;
+
+    TypedJson(ObjectReader lenient) {
+        this.reader = lenient.with(
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                        DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+    }
+
+    /** Takes no text for a request without fields. */
+    Object decode(byte[] json) {
+        Object request;
+        try (JsonParser parser = PARSERS.createParser(isBlank(json) ? NO_FIELDS : json)) {
+            request = read(parser);
+        } catch (IOException e) {
+            throw new InvalidJsonException("", "The request is not JSON in UTF-8.", e);
+        }
+        if (request == null) {
+            throw new InvalidJsonException("", "The request must be a JSON object, but is null.", null);
+        }
+        String missing = Nulls.pathOfFirst(request);
+        if (missing != null) {
+            throw invalid(missing, "is missing, is null or contains null", null);
+        }
+        return request;
+    }
+
+    private static boolean isBlank(byte[] json) {
+        for (byte character : json) {
+            if (!Character.isWhitespace(character)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private @Nullable Object read(JsonParser parser) throws IOException {
+        try {
+            Object request = reader.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .readValue(parser);
+            if (parser.nextToken() != null) {
+                throw invalid("", "has more text after its end", null);
+            }
+            return request;
+        } catch (JsonMappingException e) {
+            throw invalid(pathOf(e), problemOf(e), e);
+        } catch (JsonProcessingException e) {
+            throw invalid(pathOf(parser.getParsingContext()), syntaxProblemOf(e), e);
+        }
+    }
+
+    private static InvalidJsonException invalid(String field, String problem, @Nullable Exception cause) {
+        String subject = field.isEmpty() ? "The request " : "The field '" + brief(field) + "' ";
+        return new InvalidJsonException(brief(field), subject + problem + (problem.endsWith(".") ? "" : "."), cause);
+    }
+
+    private static String problemOf(JsonMappingException failure) {
+        Throwable cause = failure.getCause();
+        if (failure instanceof UnrecognizedPropertyException unknown) {
+            String known = unknown.getKnownPropertyIds().stream()
+                    .map(String::valueOf)
+                    .sorted()
+                    .collect(Collectors.joining(", "));
+            return "is unknown. The known fields: " + (known.isEmpty() ? "none" : known);
+        }
+        if (failure instanceof ValueInstantiationException && cause != null) {
+            return "is invalid: "
+                    + brief(Objects.requireNonNullElse(cause.getMessage(), "a value is missing or not allowed"));
+        }
+        if (cause instanceof StreamReadException syntax) {
+            return syntaxProblemOf(syntax);
+        }
+        if (failure instanceof MismatchedInputException mismatch
+                && !(failure instanceof InvalidTypeIdException)
+                && mismatch.getTargetType() != null) {
+            return "must be " + describe(mismatch.getTargetType());
+        }
+        return "is invalid: " + brief(failure.getOriginalMessage());
+    }
+
+    private static String syntaxProblemOf(JsonProcessingException failure) {
+        if (failure instanceof InputCoercionException) {
+            return "is out of range";
+        }
+        JsonLocation at = failure.getLocation();
+        String place = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+        String reason = String.valueOf(failure.getOriginalMessage())
+                .replaceFirst("(?s) \\((start marker|for \\w+ starting) at .*", "");
+        return "is not valid JSON" + place + ": " + brief(reason);
+    }
+
+    private static String describe(Class<?> type) {
+        if (type.isEnum()) {
+            return "one of " + brief(Arrays.toString(type.getEnumConstants()));
+        }
+        return JsonSchemas.nounOf(type) + (type.isPrimitive() ? ", and cannot be left out" : "");
+    }
+
+    private static String pathOf(JsonMappingException failure) {
+        StringBuilder path = new StringBuilder();
+        failure.getPath().forEach(step -> append(path, step.getFieldName(), step.getIndex()));
+        return path.toString();
+    }
+
+    private static String pathOf(@Nullable JsonStreamContext context) {
+        if (context == null || context.inRoot()) {
+            return "";
+        }
+        StringBuilder path = new StringBuilder(pathOf(context.getParent()));
+        append(path, context.getCurrentName(), context.inArray() ? context.getCurrentIndex() : -1);
+        return path.toString();
+    }
+
+    private static void append(StringBuilder path, @Nullable String field, int index) {
+        if (field != null) {
+            path.append(path.isEmpty() ? "" : ".").append(field);
+        } else if (index >= 0) {
+            path.append('[').append(index).append(']');
+        }
+    }
+
+    private static String brief(@Nullable String text) {
+        String line = String.valueOf(text).lines().findFirst().orElse("");
+        return line.length() <= MAX_QUOTED_CHARS ? line : line.substring(0, MAX_QUOTED_CHARS) + "…";
+    }
+}

@@ -1,0 +1,43 @@
+package dev.pando.sqlite.internal.changes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** Describes {@link Changes} for a reader of the log. It needs no SQLite driver, which the CLI lacks. */
+public final class ChangesJson {
+    private ChangesJson() {}
+
+    /** Returns an object for each statement. A migration travels in parts, so it shows only as its size. */
+    public static JsonNode describe(byte[] changes) {
+        ArrayNode writes = JsonNodeFactory.instance.arrayNode();
+        if (changes[0] == Changes.MIGRATION) {
+            writes.addObject().put("migrationBytes", changes.length);
+            return writes;
+        }
+        ChangesReader reader = new ChangesReader(changes);
+        while (reader.offset() < changes.length) {
+            Write write = reader.next();
+            ObjectNode node = writes.addObject().put("sql", write.sql());
+            ArrayNode parameters = node.putArray("parameters");
+            write.values().forEach(value -> add(value, parameters));
+            node.put("changedRows", write.changedRows());
+        }
+        return writes;
+    }
+
+    private static void add(@Nullable Object value, ArrayNode parameters) {
+        if (value instanceof byte[] blob) {
+            parameters.addObject().put("base64", Base64.getEncoder().encodeToString(blob));
+        } else if (value instanceof Double real) {
+            parameters.add(real);
+        } else if (value instanceof Long integer) {
+            parameters.add(integer);
+        } else {
+            parameters.add((String) value);
+        }
+    }
+}
