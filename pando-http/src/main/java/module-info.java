@@ -2,6 +2,7 @@
 module dev.pando.http {
     requires static transitive org.jspecify;
     requires transitive dev.pando;
+    requires transitive dev.pando.service;
     requires dev.pando.recipes;
     requires com.fasterxml.jackson.databind;
     requires org.eclipse.jetty.server;

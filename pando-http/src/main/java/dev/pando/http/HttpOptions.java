@@ -18,6 +18,8 @@ import dev.pando.http.host.HostApi;
 import dev.pando.http.streams.WatchedMap;
 import dev.pando.internal.limit.HeapLimit;
 import dev.pando.recipes.ShardedMap;
+import dev.pando.service.Service;
+import dev.pando.service.tools.JsonService;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,7 +122,7 @@ public final class HttpOptions {
         return new HttpServer(
                 resources -> new MemberApi(
                         resources.contextOf(member, Optional.empty(), settings.maps(), recipes),
-                        PlainEndpoints.ofMember(settings.metrics())),
+                        PlainEndpoints.ofMember(settings.metrics(), recipes.services())),
                 controlled.accessControl(),
                 controlled.accessGroup(),
                 member.closed(),
@@ -155,7 +158,7 @@ public final class HttpOptions {
     }
 
     /**
-     * Accepts a second token, which allows only {@code GET} and {@code HEAD}: all reads, streams and metrics. A request
+     * Accepts a second token, which allows only reads: {@code GET}, {@code HEAD} and the queries of services. A request
      * that sends it is read-only even if it also presents a client certificate. Requests without credentials are then
      * rejected on loopback too, so with neither {@link #token} nor {@link #tls} the server accepts no writes.
      *
@@ -241,7 +244,7 @@ public final class HttpOptions {
      */
     public HttpOptions lockTables(List<String> names) {
         Objects.requireNonNull(names, "names");
-        return with(new ServedRecipes(names, recipes.queues(), recipes.counters()));
+        return with(new ServedRecipes(names, recipes.queues(), recipes.counters(), recipes.services()));
     }
 
     /**
@@ -251,7 +254,7 @@ public final class HttpOptions {
      */
     public HttpOptions queues(List<String> names) {
         Objects.requireNonNull(names, "names");
-        return with(new ServedRecipes(recipes.locks(), names, recipes.counters()));
+        return with(new ServedRecipes(recipes.locks(), names, recipes.counters(), recipes.services()));
     }
 
     /**
@@ -261,7 +264,23 @@ public final class HttpOptions {
      */
     public HttpOptions counters(List<String> names) {
         Objects.requireNonNull(names, "names");
-        return with(new ServedRecipes(recipes.locks(), recipes.queues(), names));
+        return with(new ServedRecipes(recipes.locks(), recipes.queues(), names, recipes.services()));
+    }
+
+    /**
+     * Serves the commands and queries of services at {@code /services/NAME}, and lets an administrator look at their
+     * data. Each must have been registered with the member's options. A host serves it for the groups that have it.
+     *
+     * @since 0.6
+     */
+    public HttpOptions services(Service... services) {
+        List<JsonService> all = Stream.of(services)
+                .map(service -> JsonService.of(service.queryType().queries()).orElseThrow())
+                .toList();
+        if (all.stream().map(JsonService::name).distinct().count() < all.size()) {
+            throw new IllegalArgumentException("Two of the served services have the same name. List each one once.");
+        }
+        return with(new ServedRecipes(recipes.locks(), recipes.queues(), recipes.counters(), all));
     }
 
     private HttpOptions with(ServedRecipes served) {

@@ -25,6 +25,7 @@ import dev.pando.http.server.JettyVersion;
 import dev.pando.http.server.RouteAuthorizer;
 import dev.pando.http.server.Router;
 import dev.pando.http.server.TlsHostCheck;
+import dev.pando.service.Service;
 import dev.pando.transport.Address;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -160,6 +161,15 @@ public final class HttpServer implements AutoCloseable {
     /** Starts a server with the default options. See {@link HttpOptions#start(Member, String)}. */
     public static HttpServer start(Member member, String listen) {
         return options().start(member, listen);
+    }
+
+    /**
+     * Starts a server with the default options that also serves services. See {@link HttpOptions#services}.
+     *
+     * @since 0.6
+     */
+    public static HttpServer start(Member member, String listen, Service... services) {
+        return options().services(services).start(member, listen);
     }
 
     /** Starts a server for a host with the default options. See {@link HttpOptions#start(Host, String)}. */

@@ -133,6 +133,7 @@ class OpenApiTest {
     private static void assertSuitsGenerators(OpenApi api) {
         List<JsonNode> schemas = new ArrayList<>(api.document().findValues("schema"));
         walk(api.document(), node -> node.path("properties").forEach(schemas::add));
+        schemas.removeIf(JsonNode::isEmpty); // any JSON, such as the result of an unknown service
         assertThat(schemas).allMatch(schema -> schema.has("type") || schema.has("$ref") || schema.has("anyOf"));
         assertThat(api.document().findValues("oneOf")).isEmpty();
         assertThat(api.document().findValues("anyOf"))

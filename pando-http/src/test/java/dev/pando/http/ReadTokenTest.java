@@ -63,6 +63,9 @@ class ReadTokenTest {
                         .isEqualTo("GET");
                 continue;
             }
+            if (route.path().startsWith("/services/")) {
+                continue; // a query is a POST; see readTokenRunsQueriesButNoCommandAndNoScan
+            }
             String parameter =
                     Map.of("/queues/", "jobs", "/counters/", "visits").getOrDefault(route.prefix(), id);
             String path = route.prefix() + (route.hasParameter() ? parameter : "") + route.suffix();
@@ -85,7 +88,7 @@ class ReadTokenTest {
 
         assertThat(denied.json()).isEqualTo(Client.json("""
                 {"type": "/problems/read-only", "title": "The token is read-only", "status": 403,
-                 "detail": "The read-only token allows only GET and HEAD, not PUT /map/{key}.",
+                 "detail": "The read-only token allows only GET, HEAD and queries, not PUT /map/{key}.",
                  "whatToDo": "Send the full token or, with TLS, only a client certificate.",
                  "mayHaveTakenEffect": false, "role": "write", "resource": "*/settings"}"""));
         assertThat(denied.header("WWW-Authenticate")).isEqualTo("Bearer error=\"insufficient_scope\"");

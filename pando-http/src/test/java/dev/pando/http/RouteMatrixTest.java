@@ -57,6 +57,12 @@ class RouteMatrixTest {
             admin all DELETE /members/{id}
             admin all POST /reconfiguration /leadership /skip /postponement /compaction /replace-state /dismiss-alarm
             admin any POST /retirement
+            read any GET /services
+            read any POST /services/{service}/commands/{command} /services/{service}/queries/{query}
+            read one POST /services/a-bank/queries/balance /services/a-bank/queries/echo
+            write one POST /services/a-bank/commands/deposit /services/a-bank/commands/withdraw
+            admin one POST /services/a-bank/commands/close /services/{name}/rows /services/{name}/sql
+            admin one GET /services/{name}/tables
             """;
 
     @TempDir
@@ -97,7 +103,12 @@ class RouteMatrixTest {
         try (TeamServer teams = new TeamServer(dir, policy("*", "*/b-*"));
                 HttpServer server = teams.http.start(teams.member(), ":0")) {
             connect(server);
-            server.routes().forEach(route -> tryAsEveryCaller("", route, expected(route)));
+            server.routes().stream()
+                    .filter(route -> !route.path().contains("/b-bank/"))
+                    .forEach(route -> tryAsEveryCaller("", route, expected(route)));
+            assertThat(clients.get("own").get("/services").text())
+                    .contains("a-bank")
+                    .doesNotContain("b-bank");
         }
         assertThat(mistakes).isEmpty();
     }
@@ -132,6 +143,7 @@ class RouteMatrixTest {
                 + route.path()
                         .replace("/queues/{name}", "/queues/a-queue")
                         .replace("/counters/{name}", "/counters/a-counter")
+                        .replace("/services/{name}", "/services/a-bank")
                         .replace("{group}", "a-group")
                         .replaceAll("\\{\\w+}", "x");
         boolean hasBody = route.method().equals("POST") || route.method().equals("PUT");

@@ -9,6 +9,7 @@ import dev.pando.access.Policy;
 import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedQueue;
+import dev.pando.service.Service;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;
@@ -28,6 +29,7 @@ public final class TeamServer implements AutoCloseable {
     static final TestAuthority CA = new TestAuthority("authority");
 
     private final List<ServedMap> maps = List.of(new ServedMap("a-map"), new ServedMap("b-map"));
+    private final List<Service> services = List.of(Bank.named("a-bank"), Bank.named("b-bank"));
     public final HttpOptions http;
 
     private final Path policy;
@@ -42,7 +44,8 @@ public final class TeamServer implements AutoCloseable {
                 .maps(maps)
                 .lockTables(List.of("a-locks", "b-locks"))
                 .queues(List.of("a-queue", "b-queue"))
-                .counters(List.of("a-counter", "b-counter"));
+                .counters(List.of("a-counter", "b-counter"))
+                .services(services.toArray(Service[]::new));
     }
 
     private RaftOptions secured() {
@@ -67,6 +70,9 @@ public final class TeamServer implements AutoCloseable {
             options = ReplicatedLock.register(options, team + "-locks");
             options = ReplicatedQueue.register(options, team + "-queue");
             options = ReplicatedCounter.register(options, team + "-counter");
+        }
+        for (Service service : services) {
+            options = Bank.handlersOf(service).register(options);
         }
         return options;
     }

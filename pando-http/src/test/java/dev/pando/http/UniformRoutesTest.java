@@ -55,6 +55,7 @@ final class UniformRoutesTest {
     private static List<Route> writes(HttpServer server) {
         return server.routes().stream()
                 .filter(route -> !route.method().equals("GET"))
+                .filter(route -> !route.path().startsWith("/services/")) // see ServiceRoutesTest
                 .toList();
     }
 

@@ -154,7 +154,7 @@ public final class Rights {
     }
 
     private ProblemException readOnly(String action) {
-        String detail = "The read-only token allows only GET and HEAD, not " + action + ".";
+        String detail = "The read-only token allows only GET, HEAD and queries, not " + action + ".";
         if (!authenticator.acceptsWriters()) {
             detail += " This server has no full token; " + authenticator.howToAddToken();
         }

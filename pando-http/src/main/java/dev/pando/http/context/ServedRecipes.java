@@ -7,19 +7,24 @@ import dev.pando.http.problem.ProblemException;
 import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedQueue;
+import dev.pando.service.tools.JsonService;
 import java.util.List;
 
 /**
  * The names of the lock tables, queues and counters that a server exposes. Each is a recipe: a built-in state machine
  * that the application has registered under that name. Immutable.
+ *
+ * @param services the application's services that the server exposes
  */
-public record ServedRecipes(List<String> locks, List<String> queues, List<String> counters) {
-    public static final ServedRecipes NONE = new ServedRecipes(List.of(), List.of(), List.of());
+public record ServedRecipes(
+        List<String> locks, List<String> queues, List<String> counters, List<JsonService> services) {
+    public static final ServedRecipes NONE = new ServedRecipes(List.of(), List.of(), List.of(), List.of());
 
     public ServedRecipes {
         locks = List.copyOf(locks);
         queues = List.copyOf(queues);
         counters = List.copyOf(counters);
+        services = List.copyOf(services);
     }
 
     /** Returns those of the recipes that a replica has. A host's groups need not all have the same ones. */
@@ -33,6 +38,9 @@ public record ServedRecipes(List<String> locks, List<String> queues, List<String
                         .toList(),
                 counters.stream()
                         .filter(name -> isRegistered(() -> ReplicatedCounter.of(member, name)))
+                        .toList(),
+                services.stream()
+                        .filter(service -> isRegistered(() -> service.on(member)))
                         .toList());
     }
 

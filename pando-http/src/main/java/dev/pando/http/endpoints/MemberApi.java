@@ -32,6 +32,7 @@ public final class MemberApi implements Api {
         List<Route> all = new ArrayList<>(new LockEndpoints(service).routes());
         all.addAll(new QueueEndpoints(service).routes());
         all.addAll(new CounterEndpoints(service).routes());
+        all.addAll(new ServiceEndpoints(service).routes());
         for (WatchedMap map : service.maps()) {
             mapChanges.put(map, new MapChanges(ReplicatedMap.of(member, map.name()), service.executor()));
         }

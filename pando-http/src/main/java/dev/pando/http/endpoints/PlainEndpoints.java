@@ -1,11 +1,13 @@
 package dev.pando.http.endpoints;
 
 import dev.pando.http.access.MetricsFilter;
+import dev.pando.http.json.Json;
 import dev.pando.http.problem.ClientText;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.Exchange;
 import dev.pando.http.request.Route;
+import dev.pando.service.tools.JsonService;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -50,16 +52,16 @@ public final class PlainEndpoints {
      */
     public static List<Route> documents(String page, Supplier<byte[]> openApi) {
         return List.of(
-                Route.open("GET", "/openapi.json", exchange -> exchange.respond(200, Exchange.JSON, openApi.get())),
+                Route.open("GET", "/openapi.json", exchange -> exchange.respond(200, Exchange.JSON, openApi.get()))
+                        .onExecutor(),
                 Route.open("GET", "/problems/{name}", PlainEndpoints::problem),
                 page("/", page),
                 Route.open("GET", "/{file}", exchange -> answerFile(exchange, CONSOLE + exchange.parameter())));
     }
 
     /** Returns the routes that the server of a single member has besides the member's own. */
-    public static List<Route> ofMember(Optional<Supplier<String>> metrics) {
-        List<Route> all = new ArrayList<>(
-                documents(MEMBER_PAGE, () -> resource("openapi.json").orElseThrow()));
+    public static List<Route> ofMember(Optional<Supplier<String>> metrics, List<JsonService> services) {
+        List<Route> all = new ArrayList<>(documents(MEMBER_PAGE, () -> Json.bytes(ServiceOpenApi.document(services))));
         all.add(metrics(metrics));
         return all;
     }

@@ -26,7 +26,7 @@ public final class HostApi implements Api {
     /** The paths that a client of a single member might try. */
     private static final Pattern OF_GROUP_ONLY = Pattern.compile(
             "/(log|map|keys|transaction|events|reconfiguration|replace-state|dismiss-alarm"
-                    + "|leadership|skip|postponement|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters)(/.*)?)");
+                    + "|leadership|skip|postponement|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters|services)(/.*)?)");
 
     private final GroupApis groups;
     private final Optional<HostsClient> hosts;
@@ -53,7 +53,8 @@ public final class HostApi implements Api {
         all.add(new FleetEndpoint(host, hosts, resources.nanoTime()).route());
         all.addAll(new ShardEndpoints(resources, clients).routes());
         all.add(PlainEndpoints.metrics(settings.metrics()));
-        all.addAll(PlainEndpoints.documents("host.html", HostOpenApi::document));
+        all.addAll(PlainEndpoints.documents(
+                "host.html", () -> HostOpenApi.document(settings.recipes().services())));
         this.routes = List.copyOf(all);
     }
 

@@ -5,8 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.http.endpoints.MapEndpoints;
 import dev.pando.http.endpoints.PlainEndpoints;
+import dev.pando.http.endpoints.ServiceOpenApi;
 import dev.pando.http.json.Json;
 import dev.pando.http.request.Exchange;
+import dev.pando.service.tools.JsonService;
+import java.util.List;
 import java.util.Set;
 
 /** Builds a host's OpenAPI document from a member's, so that each route is described once. Stateless. */
@@ -19,8 +22,8 @@ final class HostOpenApi {
 
     private HostOpenApi() {}
 
-    static byte[] document() {
-        ObjectNode document = read("openapi.json");
+    static byte[] document(List<JsonService> services) {
+        ObjectNode document = ServiceOpenApi.document(services);
         ObjectNode ofHost = read("openapi-host.json");
         ObjectNode paths = objectIn(ofHost, "paths");
         paths.set(MapEndpoints.KEY_PATH, sharded(document.path("paths").path(MapEndpoints.KEY_PATH)));

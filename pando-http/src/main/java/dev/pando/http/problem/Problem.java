@@ -25,6 +25,7 @@ public enum Problem {
     NOT_DONE(409, "Operation not performed", "Resolve the cause given in `detail`, then retry."),
     STALE_ROSTER(409, "The membership has changed", "Read /members, then retry if the change is still needed."),
     REJECTED(409, "The state machine rejected the command", "See `detail` for the reason."),
+    DECLARED_ERROR(409, "The service reported an error", "`error` has its declared name, and `fields` has its values."),
     LOCK_HELD(409, "The lock is held", "Retry later, or wait in line with `waitMs`."),
     LEASE_LOST(
             409,
@@ -48,6 +49,10 @@ public enum Problem {
             "Send a new request with the session's next unused number; repeat a key only to retry."),
     TOO_MANY_REQUESTS(429, "Too many invalid tokens", "Send the correct token; it is never rate-limited."),
     FAILED(500, "Internal error", "Look for the exception in the member's logging output."),
+    HANDLER_FAILED(
+            500,
+            "The service's handler failed",
+            "Nothing has changed. Correct the handler; `detail` names its exception."),
     NO_LEADER(
             503,
             "No leader",

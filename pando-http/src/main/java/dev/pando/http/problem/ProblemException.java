@@ -2,6 +2,7 @@ package dev.pando.http.problem;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessDeniedException;
@@ -118,6 +119,11 @@ public final class ProblemException extends RuntimeException {
         return this;
     }
 
+    public ProblemException with(String field, JsonNode value) {
+        more.set(field, value);
+        return this;
+    }
+
     public ProblemException withBearerError(String code) {
         bearerError = code;
         return this;
@@ -144,6 +150,7 @@ public final class ProblemException extends RuntimeException {
         String detail = String.valueOf(problem.getMessage());
         ProblemException changed;
         if (problem.problem == Problem.OUTCOME_UNKNOWN) {
+            problem.more.remove("whatToDo");
             // The first sentence gives the cause. The others, and the type's advice, are about a possible effect.
             String cause = detail.replaceFirst("(?s)\\. .*", ".");
             changed = new ProblemException(problem.problem, cause + " It has changed nothing.", false, problem)

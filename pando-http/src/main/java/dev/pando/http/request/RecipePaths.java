@@ -5,12 +5,12 @@ import java.util.regex.Pattern;
 
 /**
  * A route's parameter normally matches slashes too, as a map's key needs. {@code GET /locks/x/acquire} would then read
- * a lock named {@code x/acquire}. This class prevents that by limiting the name of a lock, election, queue or counter
- * to one path segment. Stateless.
+ * a lock named {@code x/acquire}. This class prevents that by limiting the name of a lock, election, queue, counter or
+ * service to one path segment. Stateless.
  */
 public final class RecipePaths {
     private static final Pattern RECIPE_PREFIX =
-            Pattern.compile("(?:/groups/[^/]+)?/(?:locks|elections|queues|counters)/");
+            Pattern.compile("(?:/groups/[^/]+)?/(?:locks|elections|queues|counters|services)/");
 
     private RecipePaths() {}
 

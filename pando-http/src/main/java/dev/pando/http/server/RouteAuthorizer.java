@@ -13,6 +13,7 @@ import dev.pando.http.request.RouteRules;
 import dev.pando.http.request.Rule;
 import dev.pando.http.streams.WatchedMap;
 import dev.pando.recipes.ShardedMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -69,8 +70,9 @@ public final class RouteAuthorizer {
             Permission onMap = Permission.onMachine(rule.role(), rights.group(), machine);
             action += " for " + onMap.resource();
         }
-        boolean hasTargetInBody =
-                rule.role() == AccessRole.ADMIN && !route.method().equals("DELETE");
+        boolean hasTargetInBody = rule.role() == AccessRole.ADMIN
+                && !List.of("DELETE", "GET").contains(route.method())
+                && rule.scope() != Rule.Scope.SERVICE;
         try {
             if (hasTargetInBody) {
                 rights.requireQuietly(action, needed); // Admission.bodyParsed audits it
@@ -108,6 +110,7 @@ public final class RouteAuthorizer {
             case MAP, MAP_QUOTA -> selected.orElse(defaultMap);
             case LOCKS -> selected.orElse(defaultLocks);
             case NAMED_MACHINE -> exchange.parameter();
+            case SERVICE -> rule.service();
             case ANY_MACHINE, WHOLE_GROUP, NAMED_GROUP -> "";
         };
     }
@@ -118,7 +121,7 @@ public final class RouteAuthorizer {
             case ANY_MACHINE -> rights.onAnyMachine(role);
             case WHOLE_GROUP -> Permission.onWholeGroup(role, rights.group());
             case NAMED_GROUP -> Permission.onAnyMachine(role, parameter);
-            case LOCKS, NAMED_MACHINE -> Permission.onMachine(role, rights.group(), machine);
+            case LOCKS, NAMED_MACHINE, SERVICE -> Permission.onMachine(role, rights.group(), machine);
             case MAP_QUOTA -> Permission.onEverything(role);
             case MAP -> Permission.onMachine(role, groupOfKey(rights, machine, parameter), machine);
         };

@@ -1,0 +1,124 @@
+package dev.pando.http.endpoints;
+
+import dev.pando.Consistency;
+import dev.pando.http.context.ServerContext;
+import dev.pando.http.json.Json;
+import dev.pando.http.problem.ClientText;
+import dev.pando.http.problem.ProblemException;
+import dev.pando.http.request.Exchange;
+import dev.pando.http.request.Route;
+import dev.pando.http.request.Rule;
+import dev.pando.service.tools.ExactJson;
+import dev.pando.service.tools.JsonCalls;
+import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The routes that run one service's commands and queries. Thread-safe. */
+final class ServiceCalls {
+    private static final long DEFAULT_WAIT_MS = 30_000;
+    private static final long MAX_WAIT_MS = 3_600_000;
+
+    private final ServerContext context;
+    private final JsonService service;
+    private final JsonCalls calls;
+
+    ServiceCalls(ServerContext context, JsonService service, JsonCalls calls) {
+        this.context = context;
+        this.service = service;
+        this.calls = calls;
+    }
+
+    List<Route> routes() {
+        return service.requests().stream().map(this::routeOf).toList();
+    }
+
+    private Route routeOf(JsonService.Request request) {
+        String path = ServicePaths.of(service, request);
+        Rule rule = Rule.onService(request.role(), service.name());
+        if (request.kind() == JsonService.Kind.COMMAND) {
+            return new Route("POST", path, rule, List.of(), exchange -> submit(exchange, request)).numbered();
+        }
+        // A query ignores the Idempotency-Key that some clients add to every POST.
+        return new Route("POST", path, rule, ServiceEndpoints.QUERY_PARAMETERS, exchange -> read(exchange, request))
+                .numbered();
+    }
+
+    private void submit(Exchange exchange, JsonService.Request command) {
+        String key = exchange.header(SessionEndpoints.HEADER)
+                .map(ServiceCalls::unquote)
+                .orElse(null);
+        CompletableFuture<Reply> reply =
+                withJson(exchange, json -> context.within(calls.submit(command.name(), json, key)));
+        exchange.then(ServiceProblems.ofCommand(reply), done -> respond(exchange, command, done));
+    }
+
+    /** An entity tag has quotes, and so has a key in the form of the header's specification. */
+    private static String unquote(String text) {
+        boolean isQuoted = text.length() >= 2 && text.startsWith("\"") && text.endsWith("\"");
+        return isQuoted ? text.substring(1, text.length() - 1) : text;
+    }
+
+    /** Decoding runs the application's constructors, so it leaves the thread that serves all connections. */
+    private <T> CompletableFuture<T> withJson(Exchange exchange, Function<byte[], CompletableFuture<T>> use) {
+        int maxBytes = Json.maxBodyBytes(context.member().log().maxEntryBytes());
+        return exchange.withBody(maxBytes, context.bodies(), json -> CompletableFuture.completedFuture(json)
+                .thenComposeAsync(use, context.executor()));
+    }
+
+    private void read(Exchange exchange, JsonService.Request query) {
+        Consistency consistency = KeyRequests.consistency(exchange);
+        Optional<Long> known = exchange.query("changedFrom").map(ServiceCalls::checksumOf);
+        long waitMs = exchange.queryNumber("waitMs", 0, MAX_WAIT_MS).orElse(known.isPresent() ? DEFAULT_WAIT_MS : 0);
+        CompletableFuture<Reply> reply = withJson(exchange, json -> {
+            CompletableFuture<Reply> present = context.read(exchange, calls.read(query.name(), json, consistency));
+            return present.thenComposeAsync(
+                    first -> {
+                        boolean hasChanged = known.isPresent() && known.get() != first.checksum();
+                        return waitMs == 0 || hasChanged
+                                ? CompletableFuture.completedFuture(first)
+                                : awaitChange(exchange, query, json, first, Duration.ofMillis(waitMs));
+                    },
+                    waitMs == 0 ? Runnable::run : context.executor());
+        });
+        exchange.then(ServiceProblems.ofQuery(reply), done -> {
+            exchange.header("ETag", "\"" + Long.toHexString(done.checksum()) + "\"");
+            respond(exchange, query, done);
+        });
+    }
+
+    /** Returns the present reply again if it has not changed within the timeout. */
+    private CompletableFuture<Reply> awaitChange(
+            Exchange exchange, JsonService.Request query, byte[] json, Reply present, Duration timeout) {
+        CompletableFuture<Optional<Reply>> changed = WaitingRequest.start(
+                exchange,
+                context,
+                () -> calls.awaitChange(query.name(), json, present.checksum(), timeout),
+                undelivered -> CompletableFuture.completedFuture(undelivered));
+        return changed.thenApply(reply -> reply.orElse(present));
+    }
+
+    private static long checksumOf(String tag) {
+        try {
+            return Long.parseUnsignedLong(unquote(tag), 16);
+        } catch (NumberFormatException e) {
+            throw ProblemException.invalid(
+                    "'changedFrom' must be the ETag of an earlier response, not '" + ClientText.brief(tag) + "'.");
+        }
+    }
+
+    private static void respond(Exchange exchange, JsonService.Request request, Reply reply) {
+        if (reply.error() != null) {
+            throw ServiceProblems.declared(reply.error(), reply);
+        }
+        if (request.hasResult()) {
+            exchange.respond(200, Exchange.JSON, ExactJson.bytes(reply.value()));
+        } else {
+            exchange.respond(204);
+        }
+    }
+}

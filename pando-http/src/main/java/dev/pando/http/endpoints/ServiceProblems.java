@@ -1,0 +1,82 @@
+package dev.pando.http.endpoints;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.QueryFailedException;
+import dev.pando.RaftException;
+import dev.pando.http.problem.Problem;
+import dev.pando.http.problem.ProblemException;
+import dev.pando.service.tools.Rejection;
+import dev.pando.service.tools.Reply;
+import dev.pando.service.values.InvalidJsonException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Converts the failures of a service's calls to problem responses. Stateless. */
+final class ServiceProblems {
+    private static final String WHAT_TO_DO = "whatToDo";
+
+    private ServiceProblems() {}
+
+    static ProblemException declared(String error, Reply reply) {
+        String detail = reply.message().isEmpty() ? error : reply.message();
+        return new ProblemException(Problem.DECLARED_ERROR, detail)
+                .with("error", error)
+                .with("fields", reply.value());
+    }
+
+    static <T> CompletableFuture<T> ofCommand(CompletableFuture<T> call) {
+        return call.exceptionally(failure -> {
+            throw problemOf(failure);
+        });
+    }
+
+    /** A query is sent as a POST, but changes nothing. */
+    static <T> CompletableFuture<T> ofQuery(CompletableFuture<T> call) {
+        return call.exceptionally(failure -> {
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            if (isOfHandler(cause)) {
+                throw new ProblemException(Problem.HANDLER_FAILED, "The query failed. Cause: " + cause);
+            }
+            throw ProblemException.ofRead(problemOf(cause));
+        });
+    }
+
+    /** A query's handler fails its call with its own exception. */
+    private static boolean isOfHandler(Throwable failure) {
+        boolean isExpected = failure instanceof ProblemException
+                || failure instanceof RaftException
+                || failure instanceof IllegalArgumentException
+                || failure instanceof IOException;
+        return !isExpected || failure instanceof QueryFailedException;
+    }
+
+    private static ProblemException problemOf(Throwable failure) {
+        ProblemException problem = ProblemException.of(failure);
+        if (problem.getCause() instanceof InvalidJsonException invalid) {
+            return problem.with("field", invalid.field());
+        }
+        if (problem.getCause() instanceof CommandRejectedException rejected) {
+            return ofRejection(rejected, problem);
+        }
+        if (problem.problem() == Problem.OUTCOME_UNKNOWN) {
+            return problem.with(
+                    WHAT_TO_DO,
+                    "If the request had an Idempotency-Key, retry it with the same key at any member. Otherwise, check"
+                            + " whether it took effect before retrying.");
+        }
+        return problem;
+    }
+
+    private static ProblemException ofRejection(CommandRejectedException rejected, ProblemException problem) {
+        String detail = String.valueOf(problem.getMessage());
+        return switch (Rejection.of(rejected)) {
+            case REJECTED -> problem;
+            case HANDLER_FAILED -> new ProblemException(Problem.HANDLER_FAILED, detail);
+            case KEY_REUSED ->
+                new ProblemException(Problem.KEY_REUSED, detail)
+                        .with(WHAT_TO_DO, "Give each new request a new key; repeat a key only to retry.");
+        };
+    }
+}
