@@ -65,6 +65,7 @@ final class Database {
     private long versionNumber;
 
     Database(MachineContext context, List<String> otherFamilies, BiConsumer<String, Options> tuning) {
+        NativeLibrary.require();
         directory = context.directory();
         scopes = new Scopes(directory);
         failures = new Failures(context);

@@ -10,7 +10,6 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.WALRecoveryMode;
 
 /**
@@ -19,7 +18,7 @@ import org.rocksdb.WALRecoveryMode;
  */
 final class DefaultOptions {
     static {
-        RocksDB.loadLibrary();
+        NativeLibrary.require();
     }
 
     /** Holds the data, index and filter blocks of all databases in the process. */

@@ -19,7 +19,11 @@ final class HandlerDataSource implements DataSource {
     @Override
     public Connection getConnection() throws SQLException {
         HandlerScope scope = HandlerScope.current();
-        return scope == null ? MetadataConnection.open() : scope.newConnection();
+        if (scope != null) {
+            return scope.newConnection();
+        }
+        NativeLibrary.require(); // a framework may connect before any store is open
+        return MetadataConnection.open();
     }
 
     /** SQLite has no users. */

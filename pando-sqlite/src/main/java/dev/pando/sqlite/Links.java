@@ -23,6 +23,7 @@ final class Links implements AutoCloseable {
     private volatile @Nullable UncheckedIOException breakdown;
 
     Links(MachineContext context) {
+        NativeLibrary.require();
         this.context = context;
     }
 

@@ -1,0 +1,38 @@
+package dev.pando.rocksdb;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
+
+/** Loads RocksDB's native library, and explains a failure. Thread-safe. */
+final class NativeLibrary {
+    private static final String VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
+
+    /** Null if the library is loaded. Kept because RocksDB reports a second attempt only as a timeout. */
+    private static final @Nullable Throwable FAILURE = tryLoad();
+
+    private NativeLibrary() {}
+
+    private static @Nullable Throwable tryLoad() {
+        try {
+            RocksDB.loadLibrary();
+            return null;
+        } catch (LinkageError | RuntimeException e) {
+            return e;
+        }
+    }
+
+    /** @throws UncheckedIOException if the library could not be loaded */
+    static void require() {
+        if (FAILURE == null) {
+            return;
+        }
+        String directory = System.getenv().getOrDefault(VARIABLE, System.getProperty("java.io.tmpdir"));
+        throw new UncheckedIOException(
+                "RocksDB cannot load its native library from " + directory + ". That directory must be writable, and"
+                        + " must not be mounted noexec. To choose another, set the environment variable " + VARIABLE
+                        + ". The error was: " + FAILURE.getMessage(),
+                new IOException(FAILURE));
+    }
+}
