@@ -16,6 +16,8 @@ import org.rocksdb.Status;
  * a checkpoint directory, while the database continues to write and compact.
  */
 final class LiveFiles {
+    private static final boolean IS_WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
+
     private LiveFiles() {}
 
     /**
@@ -101,6 +103,9 @@ final class LiveFiles {
     }
 
     private static Path linkOrCopy(Path file, Path link) throws IOException {
+        if (IS_WINDOWS) {
+            return Files.copy(file, link); // a link may not be deletable while RocksDB has the file open
+        }
         try {
             return Files.createLink(link, file);
         } catch (IOException | UnsupportedOperationException e) {

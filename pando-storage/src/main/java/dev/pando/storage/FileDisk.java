@@ -6,9 +6,11 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -33,8 +35,8 @@ public final class FileDisk implements Disk {
 
     private final FileDiskDirectIo directIo = new FileDiskDirectIo();
 
-    /** False only on Windows. Decided by name, so that no failure is mistaken for missing support. */
-    private final boolean canSyncDirectories;
+    /** Decided by name, so that no failure is mistaken for missing support. */
+    private final boolean isWindows;
 
     /** Whether a file opens its descriptor for reading only when it is first read. */
     private final boolean opensReadersOnDemand;
@@ -45,11 +47,11 @@ public final class FileDisk implements Disk {
     }
 
     FileDisk(String osName) {
-        this(!osName.startsWith("Windows"), false);
+        this(osName.startsWith("Windows"), false);
     }
 
-    private FileDisk(boolean canSyncDirectories, boolean opensReadersOnDemand) {
-        this.canSyncDirectories = canSyncDirectories;
+    private FileDisk(boolean isWindows, boolean opensReadersOnDemand) {
+        this.isWindows = isWindows;
         this.opensReadersOnDemand = opensReadersOnDemand;
     }
 
@@ -58,7 +60,7 @@ public final class FileDisk implements Disk {
      * is renamed or deleted, the caller must read it or its size before.
      */
     public FileDisk withReadersOnDemand() {
-        return new FileDisk(canSyncDirectories, true);
+        return new FileDisk(isWindows, true);
     }
 
     private File fileOf(Path path, FileChannel writer) throws IOException {
@@ -110,7 +112,7 @@ public final class FileDisk implements Disk {
      * a new directory becomes durable with the first file that is synced in it.
      */
     private void syncParent(Path parent) throws IOException {
-        if (canSyncDirectories) {
+        if (!isWindows) {
             syncDirectory(parent);
         }
     }
@@ -125,6 +127,9 @@ public final class FileDisk implements Disk {
             }
         } catch (NoSuchFileException e) {
             return List.of();
+        } catch (FileSystemException e) {
+            // Wine reports a regular file with an error code that the JDK does not expect.
+            throw Files.isRegularFile(directory) ? new NotDirectoryException(directory.toString()) : e;
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
@@ -152,14 +157,22 @@ public final class FileDisk implements Disk {
 
     @Override
     public File openBlocks(Path path) throws IOException {
-        FileChannel channel = directIo.open(path, StandardOpenOption.WRITE);
+        FileChannel channel = openDirect(path, StandardOpenOption.WRITE);
         return channel == null ? open(path) : fileOf(path, channel);
     }
 
     @Override
     public File openToCheck(Path path) throws IOException {
-        FileChannel channel = directIo.open(path, StandardOpenOption.READ);
+        FileChannel channel = openDirect(path, StandardOpenOption.READ);
         return channel == null ? open(path) : new FileDiskDirectFile(channel);
+    }
+
+    /**
+     * Returns null if direct I/O is not possible. On Windows, the JDK leaks a handle whenever it opens a file for direct
+     * I/O, so the space of a deleted file would stay in use until the process ends.
+     */
+    private @Nullable FileChannel openDirect(Path path, StandardOpenOption mode) throws IOException {
+        return isWindows ? null : directIo.open(path, mode);
     }
 
     @Override
@@ -176,8 +189,9 @@ public final class FileDisk implements Disk {
 
     @Override
     public boolean link(Path existing, Path link) {
-        if (!canSyncDirectories && !Files.isWritable(existing)) {
-            return false; // Windows cannot fsync a read-only file
+        if (isWindows) {
+            // The link of an old checkpoint may not be deletable while the state machine has the file open.
+            return false;
         }
         try {
             Files.createLink(link, existing);
@@ -207,7 +221,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        if (!canSyncDirectories) {
+        if (isWindows) {
             JournalBarrier.flush(this, directory);
             return;
         }

@@ -101,6 +101,20 @@ class FileDiskTest {
     }
 
     @Test
+    void on_windows_a_file_is_neither_linked_nor_opened_for_direct_io() throws IOException {
+        FileDisk windows = new FileDisk("Windows 11");
+        Path path = Files.createFile(directory.resolve("f"));
+
+        assertThat(windows.link(path, directory.resolve("link"))).isFalse();
+        try (Disk.File written = windows.openBlocks(path);
+                Disk.File checked = windows.openToCheck(path)) {
+            written.write(ByteBuffer.allocate(3), 1); // direct I/O would reject a partial block
+            assertThat(checked).isInstanceOf(FileDiskFile.class);
+            assertThat(checked.size()).isEqualTo(4);
+        }
+    }
+
+    @Test
     void a_read_is_short_only_at_the_end_of_the_file() throws IOException {
         byte[] bytes = new byte[3_000_000];
         for (int i = 0; i < bytes.length; i++) {

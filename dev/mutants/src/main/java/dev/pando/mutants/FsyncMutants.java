@@ -19,7 +19,7 @@ final class FsyncMutants {
             Mutant.of(
                             "real-folders-are-synced-on-windows-only",
                             "No directory on the real disk is fsynced.",
-                            STORAGE.edit("FileDisk", "!osName.startsWith(", "osName.startsWith("))
+                            STORAGE.edit("FileDisk", "this(osName.startsWith(", "this(!osName.startsWith("))
                     .ruleTestsAlone(REAL_DISK),
             Mutant.of(
                             "active-segment-is-never-forced",

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,6 +31,7 @@ final class DivergenceMarkersTest {
     private final Disk disk = new FileDisk();
 
     @Test
+    @DisabledOnOs(OS.WINDOWS) // Pando creates no hard links there
     void markerIsALinkIfNoFileCanBeCreated(@TempDir Path directory) throws IOException {
         Identity saved = identityOf(new MemberId(1, 2));
         Identity diverged = saved.withWrongSnapshot(MACHINE, DIVERGED_INDEX);

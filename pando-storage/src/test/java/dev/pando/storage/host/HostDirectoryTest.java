@@ -33,6 +33,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -274,6 +276,7 @@ class HostDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS) // it has no file keys
     void a_moved_directory_is_noticed(@TempDir Path path) throws IOException {
         try (HostDirectory host = openHost(new FileDisk(), path)) {
             Files.move(path.resolve("replicas"), path.resolve("moved"));

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /** Creates hosts' directories and replicas for tests. */
 final class Replicas {
-    static final Path HOST = Path.of("/host");
+    static final Path HOST = Path.of("/host").toAbsolutePath(); // on Windows, with a drive
     static final MemberId HOST_ID = new MemberId(10, 11);
 
     private Replicas() {}

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of a host's storage on the calling thread. Background tasks run only when the test runs them. */
 public final class TestHost implements AutoCloseable {
-    public static final Path PATH = Path.of("/host");
+    public static final Path PATH = Path.of("/host").toAbsolutePath(); // on Windows, with a drive
     public static final Path JOURNAL = PATH.resolve("journal");
 
     public final Deque<Runnable> commits = new ArrayDeque<>();

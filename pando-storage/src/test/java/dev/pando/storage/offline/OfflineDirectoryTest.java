@@ -386,7 +386,7 @@ class OfflineDirectoryTest {
     void directory_without_member_data_is_rejected() {
         assertThatThrownBy(() -> OfflineDirectory.open(new MemoryDisk(), DIRECTORY))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("no member data in /data");
+                .hasMessageContaining("no member data in " + DIRECTORY);
     }
 
     /** An offline tool must not release the member's lock, even in the same process. */
