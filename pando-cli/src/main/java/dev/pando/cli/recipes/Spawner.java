@@ -25,8 +25,14 @@ final class Spawner {
     private static final String ENV = "/usr/bin/env";
     private static final List<String> UNBLOCK_SIGQUIT = List.of(ENV, "--default-signal=QUIT", "--");
 
-    private final boolean hasShell = new File(SHELL).canExecute();
-    private final boolean hasOwnGroup = new File(SETSID).canExecute() && !hasTerminal();
+    private final boolean hasShell = isProgram(SHELL);
+    private final boolean hasOwnGroup = isProgram(SETSID) && !hasTerminal();
+
+    /** On Windows, such a path is relative to the current drive, and does not name a part of the system. */
+    private static boolean isProgram(String path) {
+        File file = new File(path);
+        return file.isAbsolute() && file.canExecute();
+    }
 
     /** Starts a script whose output is discarded. Returns null on a system without a POSIX shell. */
     @Nullable Process startScript(String script) throws IOException {
@@ -50,7 +56,7 @@ final class Spawner {
 
     /** The children of Java 17 start with SIGQUIT blocked. GNU env unblocks it, but reads a=b as an assignment. */
     private static List<String> withEmptySignalMask(List<String> command) throws IOException {
-        if (command.get(0).contains("=") || !new File(ENV).canExecute()) {
+        if (command.get(0).contains("=") || !isProgram(ENV)) {
             return command;
         }
         Process probe =
