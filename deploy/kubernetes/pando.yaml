@@ -65,6 +65,7 @@ metadata:
   labels: {app.kubernetes.io/name: pando}
 spec:
   serviceName: pando
+  # Change this number only here, and never together with PANDO_PEERS. Lower it by one at a time: see "Scaling".
   replicas: 3
   # OrderedReady would deadlock: it creates pando-1 only once pando-0 is ready, but no pod is ready until all peers run
   # (at the first start) or a majority does (after a full stop).
