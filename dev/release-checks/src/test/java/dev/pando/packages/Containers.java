@@ -42,6 +42,11 @@ final class Containers {
         return "127.0.0." + (number + 2);
     }
 
+    /** Returns the installation, which runs commands unchanged. */
+    Installation installation() {
+        return installed;
+    }
+
     String address(int number) {
         return names.get(number) + ":" + raftPort;
     }

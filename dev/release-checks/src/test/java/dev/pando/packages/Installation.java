@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** The archive, unpacked outside the checkout with a link to its launcher, and the processes that a test runs from it. */
 final class Installation {
     private final Path dir;
-    private final List<Process> started = new ArrayList<>();
+    private final List<Process> started = new CopyOnWriteArrayList<>();
 
     private Installation(Path dir) {
         this.dir = dir;

@@ -48,8 +48,13 @@ record Manifest(String kind, JsonObject json) {
 
     /** Returns the first container's environment variables that have literal values. */
     Map<String, String> environment() {
+        return environment("spec/template/spec/containers/0/env");
+    }
+
+    /** Returns the variables in the list at the path that have literal values. */
+    Map<String, String> environment(String path) {
         Map<String, String> environment = new TreeMap<>();
-        for (JsonElement variable : at("spec/template/spec/containers/0/env").getAsJsonArray()) {
+        for (JsonElement variable : at(path).getAsJsonArray()) {
             JsonElement value = variable.getAsJsonObject().get("value");
             if (value != null) {
                 environment.put(variable.getAsJsonObject().get("name").getAsString(), value.getAsString());

@@ -1,0 +1,33 @@
+package dev.pando.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Reads the shell commands of the operations manual. */
+final class Runbook {
+    private static final List<String> PAGES = List.of("deployment.md", "backup.md");
+
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)\n```$");
+
+    private Runbook() {}
+
+    /** Returns the commands of the only block that contains the text. An indented line continues a command. */
+    static List<String> commands(String containing) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (String page : PAGES) {
+            String text = Files.readString(Project.root().folder().resolve("docs/operations/" + page));
+            BLOCK.matcher(text)
+                    .results()
+                    .map(block -> block.group(1))
+                    .filter(block -> block.contains(containing))
+                    .forEach(found::add);
+        }
+        assertThat(found).as("the blocks that contain '%s'", containing).hasSize(1);
+        return List.of(found.get(0).split("\n(?! )"));
+    }
+}
