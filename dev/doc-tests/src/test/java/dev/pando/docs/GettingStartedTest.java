@@ -2,10 +2,8 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -81,11 +79,7 @@ final class GettingStartedTest {
         private final BufferedReader out;
 
         App(String... arguments) throws IOException {
-            List<String> command = new ArrayList<>(List.of(
-                    ChildJvm.JAVA, "-Xmx256m", "-cp", folder + File.pathSeparator + ChildJvm.CLASS_PATH, "App"));
-            command.addAll(List.of(arguments));
-            process = new ProcessBuilder(command)
-                    .directory(folder.toFile())
+            process = Programs.builder(folder, "App", arguments)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             out = process.inputReader(StandardCharsets.UTF_8);

@@ -1,12 +1,9 @@
 package dev.pando.docs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.cli.Main;
 import dev.pando.cli.support.CliContext;
-import dev.pando.testsupport.ChildJvm;
-import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -15,8 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,9 +28,11 @@ final class TutorialTest {
     Path project;
 
     @Test
-    void bothTestsPass() throws Exception {
-        runTest("ClusterTest", "repeatedPaymentIsChargedOnce");
-        runTest("ReleaseTest", "bugFailsOnlyItsCallsUntilTheFix");
+    void bothTestsPassTwice() throws Exception {
+        for (int run = 0; run < 2; run++) {
+            runTest("ClusterTest", "repeatedPaymentIsChargedOnce");
+            runTest("ReleaseTest", "bugFailsOnlyItsCallsUntilTheFix");
+        }
     }
 
     @Test
@@ -76,7 +73,7 @@ final class TutorialTest {
                 servers.add(startServer(peers, port));
             }
             for (Process server : servers) {
-                assertThat(firstLine(server)).isEqualTo(expected);
+                assertThat(Programs.firstLine(server)).isEqualTo(expected);
             }
         } finally {
             servers.forEach(Process::destroyForcibly);
@@ -87,26 +84,10 @@ final class TutorialTest {
     }
 
     private Process startServer(String peers, int port) throws IOException {
-        String classPath = project + File.pathSeparator + ChildJvm.CLASS_PATH;
-        return new ProcessBuilder(
-                        ChildJvm.JAVA,
-                        "-Xmx256m",
-                        "-cp",
-                        classPath,
-                        "Server",
-                        peers,
-                        "localhost:" + port,
-                        "data/" + port,
-                        "pando-tls/member-localhost")
-                .directory(project.toFile())
+        return Programs.builder(
+                        project, "Server", peers, "localhost:" + port, "data/" + port, "pando-tls/member-localhost")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-    }
-
-    private static String firstLine(Process server) throws Exception {
-        return CompletableFuture.supplyAsync(
-                        () -> server.inputReader(UTF_8).lines().findFirst().orElse(""))
-                .get(2, TimeUnit.MINUTES);
     }
 
     private void runTest(String className, String method) throws Exception {
