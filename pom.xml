@@ -514,6 +514,25 @@
         <pando.quick>false</pando.quick>
       </properties>
     </profile>
+    <!-- Under Wine, a JVM cannot poll a Unix pipe, so Surefire must reach it through a socket on loopback. -->
+    <profile>
+      <id>wine</id>
+      <activation>
+        <property>
+          <name>env.WINDOWS_JAVA</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkNode implementation="org.apache.maven.plugin.surefire.extensions.SurefireForkNodeFactory"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- With -am, Maven also tests the dependencies of the chosen modules. -Dpando.testOnly='pando-core|dev/fuzz'
          skips the tests of every module whose directory is not named. -->
     <profile>

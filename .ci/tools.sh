@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Finds or installs the tools of the scripts in .ci. The scripts in dev/lint and dev/openapi install their own.
+# Finds or installs the tools of the scripts in .ci. The scripts in dev/lint, dev/openapi and dev/wine install
+# their own.
 
 # shellcheck source=dev/lint/conda.sh
 source dev/lint/conda.sh
@@ -35,6 +36,12 @@ has_jdk25() {
   conda_install openjdk 25
 }
 
+# Sets kubernetes to a prefix with etcd and the programs of Kubernetes.
+has_kubernetes() {
+  kubernetes=$(conda_prefix kubernetes)
+  conda_create "$kubernetes" kubernetes-server --no-deps kubernetes-server=1.34 kubernetes-client=1.34 etcd
+}
+
 has_namespaces() {
   [[ $(id -u) == 0 ]] && has_command iproute2 ip && unshare --net --mount true
 }
@@ -44,11 +51,13 @@ has_tool() {
   case $1 in
     chromium) has_command chromium chromium chromium-browser google-chrome ;;
     jdk25) has_jdk25 ;;
+    kubernetes) has_kubernetes ;;
     history) [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == false ]] ;;
     locales) [[ -f /usr/share/i18n/locales/tr_TR ]] || has_command locales locale-gen ;;
     mvn) has_command maven mvn ;;
     systemd-analyze) has_command systemd systemd-analyze ;;
     namespaces) has_namespaces ;;
+    wine) has_command wine64 /usr/lib/wine/wine64 && has_command wine wine ;;
     *) has_command "$1" "$1" ;;
   esac
 }
@@ -59,7 +68,9 @@ remedy() {
     chromium) echo "install Chromium or Chrome" ;;
     history) echo "use a git clone, and run 'git fetch --unshallow' if it is shallow" ;;
     jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;
+    kubernetes) echo "install micromamba" ;;
     namespaces) echo "run as root on Linux, with unshare and ip" ;;
+    wine) echo "install Debian's packages wine and wine64" ;;
     *) echo "install it" ;;
   esac
 }

@@ -40,3 +40,28 @@ jobs:
           path: |
             **/target/surefire-reports
             dev/compatibility/target/gate/**/*.log
+
+  platform:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/platform
+        shell: bash
+        timeout-minutes: 30
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: reports-${{ matrix.os }}
+          path: "**/target/surefire-reports"
