@@ -57,7 +57,7 @@ has_tool() {
     mvn) has_command maven mvn ;;
     systemd-analyze) has_command systemd systemd-analyze ;;
     namespaces) has_namespaces ;;
-    wine) has_command wine64 /usr/lib/wine/wine64 && has_command wine wine ;;
+    wine) has_command wine64 /usr/lib/wine/wine64 ;;
     *) has_command "$1" "$1" ;;
   esac
 }
@@ -70,7 +70,7 @@ remedy() {
     jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;
     kubernetes) echo "install micromamba" ;;
     namespaces) echo "run as root on Linux, with unshare and ip" ;;
-    wine) echo "install Debian's packages wine and wine64" ;;
+    wine) echo "install Debian's package wine64" ;;
     *) echo "install it" ;;
   esac
 }

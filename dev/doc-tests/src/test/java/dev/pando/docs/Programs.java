@@ -28,7 +28,7 @@ final class Programs {
 
     /** Lists directories last, because looking for each class in them is very slow under Wine. */
     private static String classPath(Path folder) {
-        return Stream.concat(Stream.of(folder.toString()), Stream.of(ChildJvm.CLASS_PATH.split(File.pathSeparator)))
+        return Stream.concat(Stream.of(folder.toString()), Stream.of(ChildJvm.CLASS_PATH.split(File.pathSeparator, -1)))
                 .sorted(Comparator.comparing(entry -> Files.isDirectory(Path.of(entry))))
                 .collect(joining(File.pathSeparator));
     }

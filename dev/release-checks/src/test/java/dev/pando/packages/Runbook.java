@@ -28,6 +28,6 @@ final class Runbook {
                     .forEach(found::add);
         }
         assertThat(found).as("the blocks that contain '%s'", containing).hasSize(1);
-        return List.of(found.get(0).split("\n(?! )"));
+        return List.of(found.get(0).split("\n(?! )", -1));
     }
 }
