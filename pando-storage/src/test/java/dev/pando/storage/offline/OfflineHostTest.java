@@ -36,6 +36,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The offline tools on a host that lost power while only its journal held entries 1 to 3 of groups a and b. */
@@ -191,6 +193,7 @@ class OfflineHostTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS) // creating a link needs a privilege
     void aReplicaIsReplayedUnderAnyNameOfItsDirectory(@TempDir Path temporary) throws IOException {
         Disk real = new FileDisk();
         for (Map.Entry<Path, byte[]> file : disk.files().entrySet()) {
