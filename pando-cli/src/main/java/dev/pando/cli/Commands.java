@@ -39,6 +39,8 @@ import dev.pando.cli.remote.SkipCommand;
 import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
+import dev.pando.cli.service.BrowseCommand;
+import dev.pando.cli.service.CallCommand;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandProvider;
 import dev.pando.cli.support.CommonFlags;
@@ -63,7 +65,7 @@ final class Commands {
     /** The built-in commands. A new one also needs a line in {@link Overview}. */
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
-        counter status members leave remove transfer reconfigure skip postpone-deadline
+        counter call rows sql status members leave remove transfer reconfigure skip postpone-deadline
         retire replace-state dismiss-alarm groups replace recover give-up-old backup
         compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
@@ -146,6 +148,9 @@ final class Commands {
             case "elect" -> new ElectCommand(environment);
             case "queue" -> new QueueCommand.Parent();
             case "counter" -> new CounterCommand.Parent();
+            case "call" -> new CallCommand(environment);
+            case "rows" -> new BrowseCommand.Rows(environment);
+            case "sql" -> new BrowseCommand.Sql(environment);
             case "status" -> new StatusCommand(environment);
             case "members" -> new MembersCommand(environment);
             case "leave" -> new LeaveCommand(environment);

@@ -33,6 +33,10 @@ final class Overview {
           list         List the keys of a map
           watch        Print changes to a map as they happen
           shell        Open an interactive shell
+        Use a service:
+          call         Run a command or a query, or list them
+          rows         Print the rows of a table
+          sql          Run a read-only SQL statement
         Coordinate:
           lock         Run a command while holding a lock
           locks        List the held locks and elections, and their waiters

@@ -36,6 +36,7 @@ final class ArchitectureTest {
         "remote,      remote options output support",
         "map,         map options output support",
         "recipes,     recipes options output support",
+        "service,     service options output support",
         "groups,      groups options output support",
         "offline,     offline options output support",
         "access,      access certs options output support",

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Entry;
 import dev.pando.cli.options.OfflineOptions;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.output.ServiceEntries;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Spec;
             "With --json: one object per line with index, term, kind, timeMs, session and sequence"
                     + " (null if none), machine, and payload (payloadBase64 if not UTF-8). Unreadable ranges have"
                     + " lostFrom, lostTo (null if unknown), file, offset and what. Timers, skips and rejected"
-                    + " commands have a note."
+                    + " commands have a note, and a service's entries have decoded."
         },
         exitCodeList = {
             " 0:all entries were printed",
@@ -56,6 +57,12 @@ public final class DumpCommand implements Callable<Integer> {
     @Option(names = "--to", paramLabel = "N", description = "The last index to print. Default: the end of the log.")
     private long to = Long.MAX_VALUE;
 
+    @Option(
+            names = "--decode",
+            description = "Print a service's entry as its command's name and JSON, or as its effect's changes. That is"
+                    + " the default on a terminal.")
+    private boolean decodes;
+
     public DumpCommand(CliContext environment) {
         this.environment = environment;
     }
@@ -67,8 +74,9 @@ public final class DumpCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--from must be at least 1, and --to at least --from; got " + from + " to " + to);
         }
-        Printer printer = new Printer();
+        Printer printer;
         try (OfflineDirectory directory = offline.open()) {
+            printer = new Printer(directory);
             directory.read(from, to, printer);
         } catch (IOException e) {
             throw offline.unreadable(e);
@@ -80,14 +88,21 @@ public final class DumpCommand implements Callable<Integer> {
     private final class Printer implements LogVisitor {
         private static final int LINES_PER_FLUSH = 1_024;
 
+        private final ServiceEntries services;
         private boolean isIntact = true;
         private long lines;
+
+        Printer(OfflineDirectory directory) {
+            this.services = new ServiceEntries(() -> StoredCatalog.kindsIn(directory));
+        }
 
         @Override
         public void entry(LogEntry entry) {
             ObjectNode node = Json.object();
             String kind = entry.kind().name().toLowerCase(Locale.ROOT);
             Optional<String> note = new Entry(entry).note();
+            boolean isDecoded = offline.json || decodes || environment.outIsTerminal();
+            Optional<ObjectNode> decoded = isDecoded ? services.decode(new Entry(entry)) : Optional.empty();
             if (offline.json) {
                 node.put("index", entry.index());
                 node.put("term", entry.term());
@@ -98,7 +113,10 @@ public final class DumpCommand implements Callable<Integer> {
                 node.put("machine", entry.machine());
                 Json.putBytes(node, "payload", entry.payload());
                 note.ifPresent(text -> node.put("note", text));
+                decoded.ifPresent(details -> node.set("decoded", details));
                 print(Json.line(node));
+            } else if (decoded.isPresent()) {
+                print(entry.index() + " " + entry.term() + " " + kind + " " + ServiceEntries.text(decoded.get()));
             } else if (note.isPresent()) {
                 print(entry.index() + " " + entry.term() + " " + kind + " (" + TerminalText.escape(note.get()) + ")");
             } else {

@@ -26,10 +26,21 @@ public interface EntryPrinter {
         };
     }
 
+    /** Like {@link #plain}, but prints a service's entry as its index and its decoded text. */
+    static EntryPrinter decoding(PrintStream out, ServiceEntries services) {
+        EntryPrinter plain = plain(out);
+        return entry -> services.decode(entry)
+                .ifPresentOrElse(
+                        decoded -> out.println(entry.index() + " " + ServiceEntries.text(decoded)),
+                        () -> plain.print(entry));
+    }
+
     /** Prints each entry as one line of JSON. */
-    static EntryPrinter json(PrintStream out) {
+    static EntryPrinter json(PrintStream out, ServiceEntries services) {
         return entry -> {
-            byte[] line = Json.line(toJson(entry)).getBytes(StandardCharsets.UTF_8);
+            ObjectNode node = toJson(entry);
+            services.decode(entry).ifPresent(decoded -> node.set("decoded", decoded));
+            byte[] line = Json.line(node).getBytes(StandardCharsets.UTF_8);
             out.write(line, 0, line.length);
             out.write('\n');
         };

@@ -4,9 +4,12 @@ import dev.pando.Entry;
 import dev.pando.PandoClient;
 import dev.pando.cli.options.Counts;
 import dev.pando.cli.output.EntryPrinter;
+import dev.pando.cli.output.ServiceEntries;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.FollowingCommand;
 import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import picocli.CommandLine.Option;
                     + " characters other than tabs and line endings are escaped.",
             "With --json: one object per entry, including internal entries, with index, term, kind"
                     + " (data, config, noop, session) and payload (payloadBase64 if not UTF-8)."
-                    + " Timers, skips and rejected commands have a note."
+                    + " Timers, skips and rejected commands have a note, and a service's entries have decoded."
         })
 public final class TailCommand extends RemoteCommand implements FollowingCommand {
     /** How many entries {@code --follow} prints at most between checks of standard output. */
@@ -51,6 +54,12 @@ public final class TailCommand extends RemoteCommand implements FollowingCommand
     @Option(names = "--json", description = "Print entries of all kinds as JSON objects.")
     private boolean json;
 
+    @Option(
+            names = "--decode",
+            description = "Print a service's entry as its command's name and JSON, or as its effect's changes. That is"
+                    + " the default on a terminal.")
+    private boolean decodes;
+
     public TailCommand(CliContext environment) {
         super(environment);
     }
@@ -66,14 +75,21 @@ public final class TailCommand extends RemoteCommand implements FollowingCommand
             throw usageError("--from must be at least 0, not " + from);
         }
         try (PandoClient connected = connect()) {
-            print(new LogReader(connected, from));
+            print(new LogReader(connected, from), new ServiceEntries(() -> kindsOf(connected)));
         }
     }
 
+    private static Map<String, String> kindsOf(PandoClient client) {
+        Map<String, String> kinds = new HashMap<>();
+        client.status().machines().ifPresent(machines -> machines.details()
+                .forEach(machine -> kinds.put(machine.name(), machine.kind())));
+        return kinds;
+    }
+
     /** Returns early once standard output is closed. */
-    private void print(LogReader log) {
+    private void print(LogReader log, ServiceEntries services) {
         PrintStream out = environment.out();
-        EntryPrinter printer = printer(out);
+        EntryPrinter printer = skipping(printer(out, services));
         LogReader.Range range = lines == null || lines.isFromStart()
                 ? log.all()
                 : log.last(lines.count(), EntryPrinter::isFromApplication);
@@ -94,8 +110,14 @@ public final class TailCommand extends RemoteCommand implements FollowingCommand
         }
     }
 
-    private EntryPrinter printer(PrintStream out) {
-        EntryPrinter printer = json ? EntryPrinter.json(out) : EntryPrinter.plain(out);
+    private EntryPrinter printer(PrintStream out, ServiceEntries services) {
+        if (json) {
+            return EntryPrinter.json(out, services);
+        }
+        return decodes || environment.outIsTerminal() ? EntryPrinter.decoding(out, services) : EntryPrinter.plain(out);
+    }
+
+    private EntryPrinter skipping(EntryPrinter printer) {
         if (lines == null) {
             return printer;
         }

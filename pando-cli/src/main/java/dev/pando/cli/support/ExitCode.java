@@ -19,6 +19,7 @@ public enum ExitCode {
     LOCK_LOST(11, "the lock or the leadership was lost; a command that ran under it was ended"),
     ACCESS_DENIED(12, "the access policy denies the request; standard error names the missing role"),
     QUARANTINED(13, "the member's data is a duplicate or has another history than its cluster; keep the directory"),
+    DECLARED_ERROR(14, "the service's command or query ended with one of its declared errors"),
     COMMAND_NOT_EXECUTABLE(126, "the command given to lock or elect is not executable"),
     COMMAND_NOT_FOUND(127, "the command given to lock or elect was not found"),
     CLOSED_PIPE(141, "the reader closed standard output before the result was written, as `head` does");

@@ -9,13 +9,14 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class EntryPrinterTest {
     @Test
     void aTimerHasANoteAndAPlainNoopHasNone() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        EntryPrinter printer = EntryPrinter.json(new PrintStream(out, true, UTF_8));
+        EntryPrinter printer = EntryPrinter.json(new PrintStream(out, true, UTF_8), new ServiceEntries(Map::of));
 
         printer.print(new Entry(LogEntry.encode(0, 5, 1, 0, Proposal.noop())));
         printer.print(new Entry(LogEntry.encode(0, 6, 1, 0, new Proposal(EntryKind.NOOP, 0, 0, 7, new byte[0]))));

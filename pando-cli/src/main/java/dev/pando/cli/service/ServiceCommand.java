@@ -1,0 +1,71 @@
+package dev.pando.cli.service;
+
+import dev.pando.Consistency;
+import dev.pando.MachinesStatus;
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.PandoClient;
+import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.options.ConsistencyConverter;
+import dev.pando.cli.options.DataCommand;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.TerminalText;
+import dev.pando.service.tools.RemoteService;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The base of the commands that address a service. It connects on first use, and finds the service by its name. */
+abstract class ServiceCommand extends DataCommand {
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    @Option(
+            names = "--consistency",
+            paramLabel = "HOW",
+            converter = ConsistencyConverter.class,
+            description = "For a read: linearizable, lease or local. Default: linearizable.")
+    Consistency consistency = Consistency.LINEARIZABLE;
+
+    private @Nullable PandoClient client;
+
+    ServiceCommand(CliContext environment) {
+        super(environment);
+    }
+
+    private PandoClient client() {
+        if (client == null) {
+            client = options.connect(environment.library());
+        }
+        return client;
+    }
+
+    /** Returns the names of the cluster's services; empty if the member cannot name them, as a witness cannot. */
+    final Optional<List<String>> serviceNames() {
+        return client().status().machines().map(MachinesStatus::details).map(machines -> machines.stream()
+                .filter(machine -> RemoteService.isService(machine.kind()))
+                .filter(machine -> !machine.state().equals("retired"))
+                .map(MachineStatus::name)
+                .toList());
+    }
+
+    final RemoteService open(String name) {
+        List<String> known = serviceNames().orElse(List.of(name));
+        if (!known.contains(name)) {
+            String others = known.isEmpty() ? "it runs none that you may see" : "it runs " + String.join(", ", known);
+            throw new CommandException(
+                    ExitCode.USAGE, TerminalText.escape("the cluster has no service '" + name + "'; " + others));
+        }
+        return new RemoteService(client(), name);
+    }
+
+    @Override
+    protected final void release() {
+        if (client != null) {
+            client.close();
+        }
+    }
+}
