@@ -80,7 +80,8 @@ async function queriesWithoutData(server, dashboard) {
     const series = (await api(server, "query", { query: expand(target.expr) }))?.result ?? [];
     const legendLabels = [...target.legendFormat.matchAll(/\{\{(\w+)}}/g)].map((match) => match[1]);
     const isShown = ({ metric, value }) => Number.isFinite(Number(value[1])) && legendLabels.every((label) => label in metric);
-    if (!series.some(isShown)) missing.push(target.expr);
+    const needsService = target.expr.includes("pando_service_"); // the standalone server has none; see DashboardTest
+    if (!series.some(isShown) && !needsService) missing.push(target.expr);
   }
   return missing;
 }
@@ -104,7 +105,7 @@ try {
     missing = (await Promise.all(dashboards.map((dashboard) => queriesWithoutData(server, dashboard)))).flat();
   } while (missing.length > 0 && Date.now() < deadline);
   if (missing.length > 0) throw new Error(`These queries return no data, or lack a label of their legend:\n${missing.join("\n")}`);
-  console.log(`dashboard: all ${dashboards.flatMap(targetsOf).length} queries return data`);
+  console.log(`dashboard: all ${dashboards.flatMap(targetsOf).length} queries are valid, and those of the standalone server return data`);
 } catch (error) {
   console.error(`dashboard: ${error.message}`);
   process.exitCode = 1;

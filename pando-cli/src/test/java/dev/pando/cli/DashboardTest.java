@@ -3,7 +3,17 @@ package dev.pando.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.cli.output.Json;
+import dev.pando.micrometer.PandoMetrics;
+import dev.pando.service.Command;
+import dev.pando.service.Query;
+import dev.pando.service.Service;
+import dev.pando.service.Table;
+import dev.pando.service.Tables;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
@@ -46,7 +56,33 @@ final class DashboardTest {
             scrape.addAll(scrape(second));
         }
 
+        scrape.addAll(scrapeOfAService());
+
         assertScraped("pando.json", scrape);
+    }
+
+    record Touch() implements Command<Void> {}
+
+    record Look() implements Query<Boolean> {}
+
+    /** The standalone server runs no service. */
+    private static List<String> scrapeOfAService() {
+        try (Member member = Service.named("service")
+                .command("touch", Touch.class)
+                .query("look", Look.class)
+                .transactional(Tables.onHeap(Table.of("table", String.class, String.class)))
+                .onVoidCommand(Touch.class, (tx, touch) -> {})
+                .onQuery(Look.class, (tx, look) -> true)
+                .register(Raft.options())
+                .ephemeral()
+                .start(":0")) {
+            PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+            new PandoMetrics(member).bindTo(registry);
+            return registry.scrape()
+                    .lines()
+                    .filter(line -> line.startsWith("pando_service_"))
+                    .toList();
+        }
     }
 
     @Test

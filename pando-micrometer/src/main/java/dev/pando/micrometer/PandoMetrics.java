@@ -32,6 +32,8 @@ public final class PandoMetrics implements MeterBinder {
     /** The group number of a member that does not run on a host. */
     private static final String ONLY_GROUP = "0";
 
+    private static final boolean HAS_SERVICES = isPresent("dev.pando.service.tools.JsonService");
+
     private final Member member;
     private final Tags tags;
 
@@ -171,6 +173,9 @@ public final class PandoMetrics implements MeterBinder {
             if (registered.hasDirectory()) {
                 new StoreMeters(meters, machine).register();
             }
+            if (HAS_SERVICES) {
+                ServiceMeters.register(meters, registered);
+            }
             usage(
                     "pando.state.size",
                     "Estimated heap size of the state machine given by the machine tag.",
@@ -270,6 +275,15 @@ public final class PandoMetrics implements MeterBinder {
                             TimeUnit.MICROSECONDS,
                             "Latency over the last minute, at the quantile given by the phi tag.",
                             m -> value.applyAsLong(latency.apply(m.status().vitals())));
+        }
+    }
+
+    private static boolean isPresent(String className) {
+        try {
+            Class.forName(className, /* initialize= */ false, PandoMetrics.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException e) {
+            return false;
         }
     }
 

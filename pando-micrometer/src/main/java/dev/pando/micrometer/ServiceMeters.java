@@ -1,0 +1,104 @@
+package dev.pando.micrometer;
+
+import dev.pando.Consistency;
+import dev.pando.Member;
+import dev.pando.RegisteredMachine;
+import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.ExactJson;
+import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.Overview;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Registers the meters of a service's declared commands and queries. All of them share one local query of the service's
+ * counters. While that query fails or is slow, as during a halt, they keep their last values. This class is loaded only
+ * if {@code pando-service} is present. Thread-safe.
+ */
+final class ServiceMeters {
+    private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long WAIT_MS = 500;
+
+    private final JsonService service;
+
+    /** By the request's name. */
+    private volatile Map<String, Overview.Request> counters = Map.of();
+
+    // Guarded by this.
+    private CompletableFuture<?> refresh = CompletableFuture.completedFuture(0);
+    private long refreshedNanos = System.nanoTime() - REFRESH_NANOS;
+
+    private ServiceMeters(JsonService service) {
+        this.service = service;
+    }
+
+    /** Does nothing unless the state machine is a service. */
+    static void register(MeterSet<Member> meters, RegisteredMachine<?, ?> machine) {
+        JsonService.of(machine.type().commands()).map(ServiceMeters::new).ifPresent(found -> found.register(meters));
+    }
+
+    private void register(MeterSet<Member> all) {
+        for (JsonService.Request request : service.requests()) {
+            String name = request.name();
+            MeterSet<Member> meters = all.tagged("machine", service.name())
+                    .tagged("request", name)
+                    .tagged("kind", request.kind().label());
+            meters.counter(
+                    "pando.service.calls",
+                    /* unit= */ null,
+                    "Calls of the command or query given by the request tag. Every member counts each command.",
+                    member -> read(member, name, Overview.Request::calls));
+            countErrors(meters, name, "declared", Overview.Request::declaredErrors);
+            countErrors(meters, name, "rejected", Overview.Request::rejections);
+            countErrors(meters, name, "failed", Overview.Request::failures);
+            meters.timer(
+                    "pando.service.handler",
+                    "Time that this member has spent in the request's handler.",
+                    member -> read(member, name, Overview.Request::handlerRuns),
+                    member -> read(member, name, Overview.Request::handlerMicros));
+        }
+    }
+
+    private void countErrors(
+            MeterSet<Member> meters, String request, String outcome, ToLongFunction<Overview.Request> value) {
+        meters.tagged("outcome", outcome)
+                .counter(
+                        "pando.service.errors",
+                        /* unit= */ null,
+                        "Those calls that have ended with the outcome tag: declared, rejected or failed.",
+                        member -> read(member, request, value));
+    }
+
+    private long read(Member member, String request, ToLongFunction<Overview.Request> value) {
+        refreshIfDue(member);
+        Overview.Request found = counters.get(request);
+        return found == null ? 0 : value.applyAsLong(found);
+    }
+
+    private synchronized void refreshIfDue(Member member) {
+        if (!refresh.isDone() || System.nanoTime() - refreshedNanos < REFRESH_NANOS) {
+            return;
+        }
+        try {
+            refresh = service.on(member)
+                    .run(BuiltIn.describe(), Consistency.LOCAL)
+                    .thenAccept(json -> store(ExactJson.convert(json, Overview.class)));
+            refresh.get(WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | RuntimeException e) {
+            // Other meters report a halted or stopped member.
+        }
+        refreshedNanos = System.nanoTime();
+    }
+
+    private void store(Overview overview) {
+        counters = overview.requests().stream().collect(Collectors.toMap(Overview.Request::name, Function.identity()));
+    }
+}
