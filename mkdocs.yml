@@ -15,6 +15,7 @@ nav:
       - guide/tutorial-testing.md
       - guide/tutorial-running.md
   - Further basics:
+      - guide/serving.md
       - guide/tables.md
       - guide/services.md
       - guide/transactions.md

@@ -115,6 +115,11 @@
           <version>${playwright.version}</version>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>dev.pando</groupId>
+          <artifactId>pando-sqlite</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

@@ -10,6 +10,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ShardedMap;
+import dev.pando.service.Service;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-clock")
 class DocumentationTest {
     private static final Path ROOT = Path.of("..");
+    private static final Service BANK = Bank.named("bank");
     private static final String TOKEN = "0123456789abcdef";
 
     /** A command, which may span lines inside quotes, and the block that follows it, if any. */
@@ -68,6 +70,11 @@ class DocumentationTest {
         try (ServedCluster ofLog = new ServedCluster(1, false);
                 ServedCluster ofMap = new ServedCluster(1, true);
                 RecipeServer recipes = new RecipeServer(RecipeServer.OPTIONS);
+                Member ofBank = Bank.handlersOf(BANK)
+                        .register(Raft.options())
+                        .ephemeral()
+                        .start(":0");
+                HttpServer bank = HttpServer.start(ofBank, ":0", BANK);
                 ServedHosts hosts = new ServedHosts(dir, 1, 4);
                 HttpServer guarded = HttpServer.options().token(TOKEN).start(ofLog.member(0), ":0");
                 HttpServer secure = withTls.start(ofLog.member(0), ":0")) {
@@ -91,6 +98,10 @@ class DocumentationTest {
                     }
                     if (address.group().contains(":8081")) {
                         check(example, address.group(3), hosts.server(0), apiOfHost);
+                        continue;
+                    }
+                    if (address.group(3).startsWith("/services/bank/")) {
+                        check(example, address.group(3), bank, api);
                         continue;
                     }
                     if (address.group(3).matches("/(locks|queues|counters).*")) {

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Takes the documentation's screenshots of the console: three members on ports 10240 to 10242 under varying load, the
- * same cluster with one member down, a map's keys, the other recipes, and a host. Run it manually with an empty data
+ * same cluster with one member down, a map's keys, the other recipes, a service, and a host. Run it manually with an empty data
  * directory and an output directory.
  */
 final class ConsolePictures {
@@ -56,6 +56,7 @@ final class ConsolePictures {
             take(dark, pictures.resolve("console-dark.png"));
             takeKeys(chromium, data.resolve("map"), pictures.resolve("console-keys.png"));
             takeRecipes(chromium, WIDTH, ColorScheme.LIGHT, pictures.resolve("console-recipes.png"));
+            takeService(chromium, pictures.resolve("console-service.png"));
             takeHost(chromium, data.resolve("hosts"), pictures.resolve("console-host.png"));
         }
     }
@@ -87,6 +88,20 @@ final class ConsolePictures {
             page.screenshot(new Page.ScreenshotOptions()
                     .setPath(file)
                     .setClip(0, first.y - MARGIN, width, last.y + last.height - first.y + 2 * MARGIN));
+        }
+    }
+
+    static void takeService(Chromium chromium, Path file) {
+        try (ServedBank served = new ServedBank()) {
+            Page page = chromium.open(served.server.uri().toString(), WIDTH, 3 * HEIGHT, ColorScheme.LIGHT);
+            page.getByText("Show tables").click();
+            page.locator("#data table").waitFor();
+            page.mouse().move(0, 0);
+            BoundingBox first = Objects.requireNonNull(page.locator("#service").boundingBox());
+            BoundingBox last = Objects.requireNonNull(page.locator("#data").boundingBox());
+            page.screenshot(new Page.ScreenshotOptions()
+                    .setPath(file)
+                    .setClip(0, first.y - MARGIN, WIDTH, last.y + last.height - first.y + 2 * MARGIN));
         }
     }
 

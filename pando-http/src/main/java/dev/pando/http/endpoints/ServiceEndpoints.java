@@ -66,8 +66,9 @@ final class ServiceEndpoints {
     }
 
     private void list(Exchange exchange) {
-        List<CompletableFuture<JsonNode>> overviews =
-                visibleTo(exchange).stream().map(served -> describe(served)).toList();
+        List<CompletableFuture<JsonNode>> overviews = visibleTo(exchange).stream()
+                .map(served -> describe(served, exchange))
+                .toList();
         exchange.then(CompletableFuture.allOf(overviews.toArray(CompletableFuture[]::new)), done -> {
             ObjectNode json = Json.object();
             ArrayNode list = json.putArray("services");
@@ -77,8 +78,13 @@ final class ServiceEndpoints {
     }
 
     /** One halted service must not hide the others. */
-    private CompletableFuture<JsonNode> describe(Served served) {
+    private CompletableFuture<JsonNode> describe(Served served, Exchange exchange) {
+        boolean isAdmin = exchange.rights().hasOnMachine(AccessRole.ADMIN, served.service.name());
         return context.within(served.calls.run(BuiltIn.describe(), Consistency.LOCAL))
+                .<JsonNode>thenApply(overview -> {
+                    boolean hasData = !overview.path("data").asText().equals("none");
+                    return ((ObjectNode) overview).put("browsable", isAdmin && hasData);
+                })
                 .exceptionally(failure -> Json.object()
                         .put("name", served.service.name())
                         .set("problem", ProblemException.ofRead(failure).json()));

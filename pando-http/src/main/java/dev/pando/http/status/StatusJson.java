@@ -18,6 +18,7 @@ import dev.pando.http.context.ServedRecipes;
 import dev.pando.http.context.ServerContext;
 import dev.pando.http.json.Json;
 import dev.pando.http.streams.WatchedMap;
+import dev.pando.service.tools.JsonService;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -101,6 +102,7 @@ public final class StatusJson {
         recipes.locks().stream().filter(isReadable).forEach(node.putArray("lockTables")::add);
         recipes.queues().stream().filter(isReadable).forEach(node.putArray("queues")::add);
         recipes.counters().stream().filter(isReadable).forEach(node.putArray("counters")::add);
+        recipes.services().stream().map(JsonService::name).filter(isReadable).forEach(node.putArray("services")::add);
     }
 
     public static ObjectNode access(AccessStatus policy) {

@@ -45,6 +45,18 @@ export async function listing(path, field, query = {}) {
   return { ...page, rows: page[field] };
 }
 
+export const serviceList = async () => (await json("GET", "services")).services;
+export const tablesOf = (service) => page("GET", service, "tables");
+export const rowsOf = (service, request) => page("POST", service, "rows", request);
+export const runSql = (service, sql) => page("POST", service, "sql", { sql });
+
+/** Fetches a page of a service's data. Its numbers keep their digits, where the browser supports that. */
+async function page(method, service, path, body) {
+  const response = await send(method, `services/${encodeURIComponent(service)}/${path}`, body);
+  const exact = (key, value, context) => (typeof value === "number" && JSON.rawJSON ? JSON.rawJSON(context.source) : value);
+  return JSON.parse(await response.text(), exact);
+}
+
 export const hostStatus = () => json("GET", "status");
 
 export const fleetStatus = () => json("GET", "fleet");

@@ -17,6 +17,7 @@ import { isFromWitness, withoutLostLeader } from "./member.js";
 import { names } from "./names.js";
 import { every } from "./pulse.js";
 import { servesRecipes, showRecipes } from "./recipes.js";
+import { Services } from "./services.js";
 import { signIn } from "./signin.js";
 import { Verdict } from "./verdict.js";
 import { Watch } from "./watch.js";
@@ -32,6 +33,7 @@ const grove = new Grove($("grove"));
 const figures = new Figures();
 const members = new Members({ rows: $("member-rows"), note: $("members-note"), add: $("add-member") }, tellNews);
 const keys = new KeyBrowser($("keys"));
+const services = new Services($("service"), $("data"));
 const timeline = new History($("history"));
 const log = new LogView({
   section: $("log"),
@@ -53,6 +55,7 @@ const askMember = every(PERIOD_MS, async () => {
   if (watch.problem === null) {
     show(); // show the status without waiting for the events
     askKeys();
+    askServices();
     showRecipes(watch.own);
     await watch.askEvents();
   }
@@ -78,6 +81,12 @@ every(PERIOD_MS, async () => {
 const askKeys = every(PERIOD_MS, async () => {
   if (watch.own !== null && watch.problem === null) {
     await keys.advance(watch.own);
+  }
+});
+
+const askServices = every(PERIOD_MS, async () => {
+  if (watch.own !== null && watch.problem === null) {
+    await services.advance(watch.own);
   }
 });
 

@@ -82,7 +82,7 @@ function toggleDeadLetters(queue) {
   }
 }
 
-export const servesRecipes = (own) => Boolean(mapsOf(own).length || lockTablesOf(own).length || own.queues?.length || own.counters?.length);
+export const servesRecipes = (own) => Boolean(mapsOf(own).length || lockTablesOf(own).length || own.queues?.length || own.counters?.length || own.services?.length);
 
 const readableNames = () => JSON.stringify([lockTable, status?.queues, status?.counters]);
 

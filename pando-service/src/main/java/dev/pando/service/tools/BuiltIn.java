@@ -7,7 +7,7 @@ import dev.pando.service.values.InvalidJsonException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query that every service answers by itself, without a handler. {@code docs/reference/wire-format.md} lists the
+ * A query that every service answers by itself, without a handler. {@code docs/reference/services.md} lists the
  * arguments and results.
  */
 public record BuiltIn(String name, JsonNode arguments) {

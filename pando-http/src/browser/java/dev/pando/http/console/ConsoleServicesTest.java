@@ -1,0 +1,99 @@
+package dev.pando.http.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.Page;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.http.Bank;
+import dev.pando.http.HttpServer;
+import dev.pando.service.Service;
+import dev.pando.sqlite.Sqlite;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Tests the console's views of a service in Chromium. */
+@Tag("browser")
+@Tag("real-clock")
+@ExtendWith(SharedChromium.class)
+final class ConsoleServicesTest {
+    private final Chromium chromium;
+    private final Page page;
+
+    ConsoleServicesTest(Chromium chromium) {
+        this.chromium = chromium;
+        this.page = chromium.blank(new Browser.NewContextOptions());
+    }
+
+    @AfterEach
+    void checkErrors() {
+        chromium.discardErrors("status of 400");
+        assertThat(chromium.errors()).isEmpty();
+    }
+
+    private void assertCells(String selector, String... texts) {
+        assertThat(page.locator(selector)).hasText(texts);
+    }
+
+    @Test
+    void requestsShowTheirCallsAndTheLatestFailure() {
+        try (ServedBank served = new ServedBank()) {
+            page.navigate(served.server.uri().toString());
+
+            String withdrawals = "#service tr[data-key=withdraw] > :not(:last-child)";
+            assertCells(withdrawals, "withdraw", "command", "3", "1", "1");
+            assertThat(page.locator("#service li")).containsText("ArithmeticException");
+
+            served.bank.submit(new Bank.Withdraw("ann", 1));
+            assertCells(withdrawals, "withdraw", "command", "4", "1", "1");
+            page.context().close();
+        }
+    }
+
+    @Test
+    void rowsArePagedAndKeepTheirTextAndDigits() {
+        try (ServedBank served = new ServedBank()) {
+            served.bank.submit(new Bank.Deposit("<img src=x>\n", Long.MAX_VALUE));
+            IntStream.range(10, 28).forEach(i -> served.bank.submit(new Bank.Deposit("z" + i, i)));
+            page.navigate(served.server.uri().toString());
+
+            page.getByText("Show tables").click();
+
+            assertCells("#data tbody tr:first-child td", "<img src=x>␊", "9223372036854775807");
+            assertThat(page.locator("#data form")).isHidden();
+            page.locator("#data .pager button").click();
+            assertCells("#data tbody td", "z27", "27");
+            page.context().close();
+        }
+    }
+
+    @Test
+    void sqlReadsButCannotWrite() {
+        Service service = Service.named("notes").query("balance", Bank.Balance.class);
+        Sqlite database = Sqlite.schema("CREATE TABLE notes (text TEXT); INSERT INTO notes VALUES ('<b>hi</b>');");
+        try (Member member = service.transactional(database)
+                        .onQuery(Bank.Balance.class, (db, query) -> 0L)
+                        .register(Raft.options())
+                        .ephemeral()
+                        .start(":0");
+                HttpServer server = HttpServer.start(member, ":0", service)) {
+            page.navigate(server.uri().toString());
+
+            runSql("DELETE FROM notes");
+            assertThat(page.locator("#data [role=status]")).hasClass("trouble");
+            runSql("SELECT text AS '<i>' FROM notes");
+            assertCells("#data th, #data td", "<i>", "<b>hi</b>");
+            page.context().close();
+        }
+    }
+
+    private void runSql(String statement) {
+        page.locator("#data input").fill(statement);
+        page.locator("#data input").press("Enter");
+    }
+}
