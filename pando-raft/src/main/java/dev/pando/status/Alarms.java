@@ -32,8 +32,9 @@ public final class Alarms {
                     .filter(dispute -> dispute.outvotes(member))
                     .toList();
             String message = "The results of " + names(own, machines) + " on member " + member.brief()
-                    + " differ from those of the other voters, so that member is halted. Roll back or fix its release,"
-                    + " and then replace its state.";
+                    + " differ from those of the other voters, so that member is halted. If only they run a new"
+                    + " release, this member may have the only right state: do not replace it, and see \"Settling the"
+                    + " alarm\" in the manual. Otherwise, roll back or fix its release, and then replace its state.";
             alarms.add(
                     new Alarm(Alarm.Kind.OUTVOTED, List.of(member), message, "pando replace-state " + member.brief()));
         }

@@ -124,7 +124,11 @@ public final class ReplayedDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Returns the name of the replica's group; null if the directory belongs to no host. */
+    /**
+     * Returns the name of the replica's group; null if the directory belongs to no host.
+     *
+     * @since 0.6
+     */
     public @Nullable String group() {
         return group;
     }
