@@ -88,9 +88,13 @@ final class IndexAdvance implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (DataDirectory unused = overlay) {
+        try {
             if (replay != null) {
                 replay.close();
+            }
+        } finally {
+            if (overlay != null) {
+                overlay.close();
             }
         }
     }
