@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A small service for the tests of its routes. Its handlers divide by zero for the account "bug". */
+/** A small service for the tests of its routes. Its handlers fail for the accounts "bug" and "number". */
 public final class Bank {
     public record Deposit(String account, long amount) implements Command<Long> {
         public Deposit {
@@ -84,6 +84,9 @@ public final class Bank {
     }
 
     private static long balanceOf(ReadTransaction tx, String account) {
+        if (account.equals("number")) {
+            return Long.parseLong(account);
+        }
         int divisor = account.equals("bug") ? 0 : 1;
         return tx.get(BALANCES, account).orElse(0L) / divisor;
     }

@@ -8,6 +8,11 @@ import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.service.Service;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +85,24 @@ final class ServiceRoutesTest {
     }
 
     @Test
+    void keyOutsideAsciiIsTheSameInUtf8InLatin1AndInJava() throws IOException {
+        BANK.of(member).withKey("zoë").submit(new Bank.Deposit("ann", 5));
+        String body = json(FIVE_FOR_ANN).toString();
+        String request = "POST /services/bank/commands/deposit HTTP/1.0\r\nContent-Type: application/json\r\n"
+                + "Idempotency-Key: zoë\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+
+        for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.ISO_8859_1)) {
+            try (Socket socket =
+                    new Socket(InetAddress.getLoopbackAddress(), server.uri().getPort())) {
+                socket.getOutputStream().write(request.getBytes(encoding));
+
+                assertThat(new String(socket.getInputStream().readAllBytes(), encoding))
+                        .endsWith("\r\n\r\n5");
+            }
+        }
+    }
+
+    @Test
     void declaredErrorHasItsNameAndFields() {
         post("commands/deposit", "{'account': 'ann', 'amount': 3}");
 
@@ -106,9 +129,10 @@ final class ServiceRoutesTest {
                     .contains("ArithmeticException")
                     .doesNotContain("\n", "\tat ");
         }
+        assertThat(post("queries/balance", "{'account': 'number'}").status()).isEqualTo(500);
         JsonNode deposits = client.get("/services").json().at("/services/0/requests/0");
         assertThat(deposits.path("failures").asLong()).isOne();
-        assertThat(deposits.path("lastFailure").asText()).contains("ArithmeticException");
+        assertThat(deposits.path("lastFailure").asText()).contains("ArithmeticException", "(in Bank, line ");
     }
 
     private void assertRejected(String path, String body, String field, String detail) {
@@ -135,6 +159,10 @@ final class ServiceRoutesTest {
                 "lines[0].count",
                 "integer");
         assertRejected("queries/echo", "{'lines': [], 'colour': 'BLUE'}", "colour", "GREEN");
+        for (String time : List.of("'2030-12-31 09:00'", "1700000000")) {
+            assertRejected(
+                    "queries/echo", "{'lines': [], 'colour': 'RED', 'at': " + time + "}", "at", "2030-12-31T23:59:00Z");
+        }
         for (String body : List.of("", "null", "[]", "{", FIVE_FOR_ANN + "{}", "{'amount': 1, 'amount': 2}")) {
             assertThat(post("commands/deposit", body).status()).as(body).isEqualTo(400);
         }

@@ -47,6 +47,13 @@ final class BuiltInQueries {
         };
     }
 
+    EncodedOutcome rejectWait() {
+        IllegalArgumentException mistake = new IllegalArgumentException(
+                "A request for the data of " + service
+                        + " cannot wait, and needs a service with tables or SQLite. Otherwise, only its own queries can read it.");
+        return new EncodedOutcome(BuiltIn.encodeMistake(mistake), service.type().results());
+    }
+
     private static byte[] encodedResultOf(ConcurrentQueryable.Read<JsonNode> read) throws Exception {
         try {
             return BuiltIn.encodeResult(Objects.requireNonNull(read.run()));

@@ -140,7 +140,8 @@ final class CommandEvaluator<W> {
             return rejection(run, request, rejected);
         }
         String summary = "The " + request.type + " of " + service + Rejection.FAILED;
-        String reason = run.hasExceededLimit() ? cause.getMessage() : "Cause: " + Causes.describe(cause);
+        String reason =
+                run.hasExceededLimit() ? cause.getMessage() : "Cause: " + Causes.describe(cause, request.type.type());
         batch.leader.logError(summary, cause);
         return run.toRejection(request.type.name(), Effect.Ending.FAILED, summary + " " + reason);
     }

@@ -6,6 +6,7 @@ import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
 import dev.pando.service.store.Browsable;
+import dev.pando.service.tools.BuiltIn;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +56,9 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
 
     @Override
     public final @Nullable EncodedOutcome read(Query<?> query) {
+        if (query instanceof QueryCodec.OfTool tool && tool.query().name().equals(BuiltIn.BROWSE)) {
+            return builtIns.rejectWait(); // a wait runs on the state machine thread, and would hold up commands
+        }
         if (query instanceof QueryCodec.Changed changed) {
             EncodedOutcome outcome = readNow(changed.query());
             return outcome.checksum() == changed.knownChecksum() ? null : outcome;
@@ -76,7 +80,7 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
             counters.ended(outcome);
             return encoded;
         } catch (Exception | Error e) {
-            counters.failed("The " + type + " failed. Cause: " + Causes.describe(e));
+            counters.failed("The " + type + " failed. Cause: " + Causes.describe(e, type.type()));
             throw e;
         }
     }

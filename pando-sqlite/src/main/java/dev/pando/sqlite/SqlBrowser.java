@@ -16,10 +16,13 @@ import org.sqlite.SQLiteLimits;
 final class SqlBrowser {
     private static final int STEPS_PER_CHECK = 100;
 
-    /** Bounds the memory of one value, whether it is stored or computed. */
-    private static final int MAX_VALUE_BYTES = 16 << 20;
+    /** Bounds the memory of one value in a table's rows. */
+    private static final int MAX_STORED_VALUE_BYTES = 16 << 20;
 
-    /** SQLite computes all values of a row before it returns any, so this bounds the memory of a row. */
+    // SQLite holds all values of a row at once, and cannot stop within a function. These limits bound both.
+    private static final int MAX_SQL_VALUE_BYTES = 1 << 20;
+    private static final int MAX_SQL_COLUMNS = 200;
+    private static final int MAX_PATTERN_BYTES = 200;
     private static final int MAX_STATEMENT_CHARS = 10_000;
 
     private static final String TABLES = "SELECT name AS \"table\" FROM sqlite_schema WHERE type IN ('table', 'view')"
@@ -39,17 +42,26 @@ final class SqlBrowser {
             return switch (request.kind()) {
                 case TABLES -> query(TABLES, request.limit(), -1);
                 case ROWS -> rowsOf(request);
-                case SQL -> query(onlyQueryIn(request.text()), request.limit(), -1);
+                case SQL -> runStatement(request);
             };
         } catch (SQLException e) {
             throw failure(e);
         }
     }
 
+    private RowPage runStatement(Browse request) throws SQLException {
+        String sql = onlyQueryIn(request.text());
+        link.execute("SELECT count(*) FROM sqlite_schema"); // loads the schema, which may exceed the limits
+        link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, MAX_SQL_VALUE_BYTES);
+        link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_COLUMN, MAX_SQL_COLUMNS);
+        link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, MAX_PATTERN_BYTES);
+        return query(sql, request.limit(), -1);
+    }
+
     private void confine() throws SQLException {
         link.set("query_only = ON");
         link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
-        link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, MAX_VALUE_BYTES);
+        link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, MAX_STORED_VALUE_BYTES);
         ProgressHandler.setHandler(link.connection, STEPS_PER_CHECK, new ProgressHandler() {
             @Override
             protected int progress() {

@@ -4,15 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Codec;
 import dev.pando.Consistency;
+import dev.pando.MachineType;
 import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.QueryType;
 import dev.pando.Raft;
 import dev.pando.service.Command;
 import dev.pando.service.Handlers;
 import dev.pando.service.Service;
 import dev.pando.service.store.Browse;
 import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.RemoteService;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -125,7 +132,24 @@ final class SqlBrowserTest {
         assertThat(endless.path("more").asBoolean()).isTrue();
         assertThat(large.at("/rows/0/0/length").asInt()).isEqualTo(1_000_000);
         assertThat(large.toString().length()).isLessThan(300_000);
-        assertThatThrownBy(() -> sql("SELECT zeroblob(1000000000)")).hasCauseInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> sql("SELECT hex(zeroblob(600000))")).hasMessageContaining("too big");
+        assertThatThrownBy(() -> sql("SELECT 1" + ", 1".repeat(200))).hasMessageContaining("too many columns");
+    }
+
+    @Test
+    void waitCannotRunSqlOnTheThreadOfTheCommands() {
+        start(/* isTransactional= */ true);
+        byte[] frame = Frame.encode(BuiltIn.browse(Browse.sql("SELECT 1", 1)));
+
+        try (PandoClient client = PandoClient.connect(member.self().address())) {
+            byte[] result = client.machine(new MachineType<>("notes", Codec.bytes(), Codec.bytes(), RemoteService.KIND))
+                    .queries(new QueryType<>(Codec.bytes(), Codec.bytes()))
+                    .awaitAsync(frame, RealClock.TIMEOUT)
+                    .join()
+                    .orElseThrow();
+
+            assertThatThrownBy(() -> BuiltIn.decodeResult(result)).hasMessageContaining("cannot wait");
+        }
     }
 
     @Test

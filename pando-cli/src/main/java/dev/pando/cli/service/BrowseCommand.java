@@ -6,6 +6,7 @@ import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.service.store.Browse;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +29,10 @@ public abstract class BrowseCommand extends ServiceCommand {
         super(environment);
     }
 
-    abstract Browse request();
+    abstract Browse request() throws IOException;
 
     @Override
-    protected final void run() {
+    protected final void run() throws IOException {
         Browse request = request();
         JsonNode page = open(serviceName).browse(request, consistency);
         if (json) {
@@ -94,7 +95,10 @@ public abstract class BrowseCommand extends ServiceCommand {
                 OF_JSON
             })
     public static final class Sql extends BrowseCommand {
-        @Parameters(index = "1", paramLabel = "STATEMENT", description = "The statement, in quotes.")
+        @Parameters(
+                index = "1",
+                paramLabel = "STATEMENT",
+                description = "The statement, in quotes, or - for standard input.")
         private String statement = "";
 
         public Sql(CliContext environment) {
@@ -102,8 +106,8 @@ public abstract class BrowseCommand extends ServiceCommand {
         }
 
         @Override
-        Browse request() {
-            return Browse.sql(statement, limit);
+        Browse request() throws IOException {
+            return Browse.sql(textOf(statement), limit);
         }
     }
 }

@@ -17,9 +17,6 @@ import dev.pando.service.tools.Overview;
 import dev.pando.service.tools.RemoteService;
 import dev.pando.service.tools.Reply;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,9 +35,6 @@ import picocli.CommandLine.Parameters;
                     + " lastFailure for each request, or name for each service."
         })
 public final class CallCommand extends ServiceCommand {
-    /** The largest entry of any cluster. The member rejects a request that exceeds its own limit. */
-    private static final int MAX_INPUT_BYTES = 64 << 20;
-
     @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "The service's name.")
     private @Nullable String serviceName;
 
@@ -124,7 +118,7 @@ public final class CallCommand extends ServiceCommand {
     }
 
     private void call(RemoteService service, String name) throws IOException {
-        BuiltIn.Prepared request = service.prepare(new BuiltIn.Unprepared(name, readBody(), key));
+        BuiltIn.Prepared request = service.prepare(new BuiltIn.Unprepared(name, textOf(body), key));
         isCommand = request.kind() == JsonService.Kind.COMMAND;
         Reply reply = send(service, name, request);
         if (reply.error() != null) {
@@ -137,26 +131,12 @@ public final class CallCommand extends ServiceCommand {
         }
     }
 
-    private String readBody() throws IOException {
-        if (!body.equals("-")) {
-            return body;
-        }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(readValue(MAX_INPUT_BYTES)))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw usageError("standard input is not UTF-8 text; save the JSON as UTF-8");
-        }
-    }
-
     private Reply send(RemoteService service, String name, BuiltIn.Prepared request) {
         try {
             return service.call(name, request, consistency);
         } catch (QuotaExceededException e) { // `pando quota` does not apply to a service
             throw new CommandException(ExitCode.QUOTA_EXCEEDED, Failures.messageOf(e), e);
-        } catch (RaftException | IllegalArgumentException e) {
+        } catch (RaftException e) {
             throw e;
         } catch (RuntimeException e) { // a query fails with its handler's exception
             throw new CommandException(ExitCode.FAILED, TerminalText.escape("The query failed. Cause: " + e), e);

@@ -12,6 +12,10 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.service.tools.RemoteService;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +24,9 @@ import picocli.CommandLine.Option;
 
 /** The base of the commands that address a service. It connects on first use, and finds the service by its name. */
 abstract class ServiceCommand extends DataCommand {
+    /** The largest entry of any cluster. The member rejects a request that exceeds its own limit. */
+    private static final int MAX_INPUT_BYTES = 64 << 20;
+
     @Mixin
     private ClientOptions options = new ClientOptions();
 
@@ -60,6 +67,19 @@ abstract class ServiceCommand extends DataCommand {
                     ExitCode.USAGE, TerminalText.escape("the cluster has no service '" + name + "'; " + others));
         }
         return new RemoteService(client(), name);
+    }
+
+    /** Returns an argument or, if that is a hyphen, the text on standard input. */
+    final String textOf(String argument) throws IOException {
+        if (!argument.equals("-")) {
+            return argument;
+        }
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(readValue(MAX_INPUT_BYTES));
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().replaceFirst("^\ufeff", "");
+        } catch (CharacterCodingException e) {
+            throw usageError("standard input is not UTF-8 text; save it as UTF-8");
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.pando.http.endpoints;
 import dev.pando.Consistency;
 import dev.pando.http.context.ServerContext;
 import dev.pando.http.json.Json;
+import dev.pando.http.json.Utf8;
 import dev.pando.http.problem.ClientText;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.Exchange;
@@ -50,6 +51,7 @@ final class ServiceCalls {
 
     private void submit(Exchange exchange, JsonService.Request command) {
         String key = exchange.header(SessionEndpoints.HEADER)
+                .map(Utf8::ofHeader)
                 .map(ServiceCalls::unquote)
                 .orElse(null);
         CompletableFuture<Reply> reply =

@@ -132,7 +132,7 @@ final class ServiceEndpoints {
             return context.read(exchange, served.calls.run(query, KeyRequests.consistency(exchange)));
         });
         exchange.then(
-                ServiceProblems.ofQuery(page), rows -> exchange.respond(200, Exchange.JSON, ExactJson.bytes(rows)));
+                ServiceProblems.ofBrowse(page), rows -> exchange.respond(200, Exchange.JSON, ExactJson.bytes(rows)));
     }
 
     /** Lists only what the caller may read, so that the response reveals no other service. */

@@ -43,11 +43,18 @@ final class ServiceProblems {
         });
     }
 
+    /** A request for the data has no handler, so an invalid argument is its caller's mistake. */
+    static <T> CompletableFuture<T> ofBrowse(CompletableFuture<T> call) {
+        return call.exceptionally(failure -> {
+            throw ProblemException.ofRead(failure);
+        });
+    }
+
     /** A query's handler fails its call with its own exception. */
     private static boolean isOfHandler(Throwable failure) {
         boolean isExpected = failure instanceof ProblemException
                 || failure instanceof RaftException
-                || failure instanceof IllegalArgumentException
+                || failure instanceof InvalidJsonException
                 || failure instanceof IOException;
         return !isExpected || failure instanceof QueryFailedException;
     }
@@ -75,7 +82,7 @@ final class ServiceProblems {
             case REJECTED -> problem;
             case HANDLER_FAILED -> new ProblemException(Problem.HANDLER_FAILED, detail);
             case KEY_REUSED ->
-                new ProblemException(Problem.KEY_REUSED, detail)
+                new ProblemException(Problem.KEY_REUSED, "The key was already used for a different command.")
                         .with(WHAT_TO_DO, "Give each new request a new key; repeat a key only to retry.");
         };
     }

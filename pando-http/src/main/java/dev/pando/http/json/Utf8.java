@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Strict conversions of text. The JDK's convenient ones replace invalid input instead of rejecting it. */
@@ -73,6 +74,11 @@ public final class Utf8 {
                     "'" + ClientText.brief(text) + "' in the " + where + " is not valid percent-encoded UTF-8.");
         }
         return decoded;
+    }
+
+    /** Jetty reads a header as Latin-1, as some clients write it. Others write UTF-8, which must give the same text. */
+    public static String ofHeader(String value) {
+        return Objects.requireNonNullElse(decode(value.getBytes(StandardCharsets.ISO_8859_1)), value);
     }
 
     private static boolean isUnescapedAscii(String text) {

@@ -21,6 +21,9 @@ public final class Frame {
     /** A {@link BuiltIn} query, which has no header. An effect has the form 4. */
     public static final byte BUILT_IN = 5;
 
+    /** Starts the error for an unknown form, in every release. */
+    static final String MALFORMED = "The bytes are not a request of a service.";
+
     private Frame() {}
 
     public static byte[] encode(byte form, String name, byte[] header, byte[] json) {
@@ -68,6 +71,6 @@ public final class Frame {
     }
 
     public static IllegalArgumentException malformed() {
-        return new IllegalArgumentException("The bytes are not a request of a service. Call it through Service.of().");
+        return new IllegalArgumentException(MALFORMED + " Call it through Service.of().");
     }
 }

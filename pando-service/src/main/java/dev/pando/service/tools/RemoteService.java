@@ -5,6 +5,7 @@ import dev.pando.Codec;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.Queries;
 import dev.pando.QueryType;
@@ -51,6 +52,14 @@ public final class RemoteService {
     }
 
     private JsonNode run(BuiltIn query, Consistency consistency) {
-        return BuiltIn.decodeResult(queries.read(Frame.encode(query), consistency));
+        try {
+            return BuiltIn.decodeResult(queries.read(Frame.encode(query), consistency));
+        } catch (NotDoneException e) {
+            if (String.valueOf(e.getMessage()).contains(Frame.MALFORMED)) {
+                throw new NotDoneException("The member runs a release of Pando before 0.6, which cannot describe its"
+                        + " services. Upgrade it, or connect to a member that is upgraded.");
+            }
+            throw e;
+        }
     }
 }

@@ -34,7 +34,7 @@ final class JsonExample {
         return switch (schema.path("type").asText()) {
             case "boolean" -> NODES.booleanNode(false);
             case "integer", "number" -> NODES.numberNode(0);
-            case "string" -> NODES.textNode(schema.path("format").asText());
+            case "string" -> NODES.textNode(textOf(schema.path("format").asText()));
             case "array" -> NODES.arrayNode().add(valueOf(schema.path("items"), depth));
             default -> objectOf(schema.path("properties"), depth);
         };
@@ -44,5 +44,13 @@ final class JsonExample {
         ObjectNode object = NODES.objectNode();
         properties.fieldNames().forEachRemaining(name -> object.set(name, valueOf(properties.path(name), depth)));
         return object;
+    }
+
+    private static String textOf(String format) {
+        return switch (format) {
+            case "date-time" -> "2030-12-31T23:59:00Z";
+            case "date" -> "2030-12-31";
+            default -> format;
+        };
     }
 }

@@ -19,7 +19,10 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,19 @@ final class TypedJson {
 
     private static final byte[] NO_FIELDS = "{}".getBytes(UTF_8);
     private static final int MAX_QUOTED_CHARS = 300;
+
+    /** Finds the type in the codec's message about a time, which is written for a Java caller. */
+    private static final Pattern TIME_TYPE = Pattern.compile("(?s)(?=.*ISO 8601).*java\\.time\\.(\\w+)");
+
+    private static final Map<String, String> TIME_EXAMPLES = Map.of(
+            "Instant", "2030-12-31T23:59:00Z",
+            "OffsetDateTime", "2030-12-31T23:59:00+01:00",
+            "ZonedDateTime", "2030-12-31T23:59:00+01:00[Europe/Paris]",
+            "LocalDateTime", "2030-12-31T23:59:00",
+            "LocalDate", "2030-12-31",
+            "LocalTime", "23:59:00",
+            "Duration", "PT1H30M",
+            "Period", "P1M2D");
 
     private final ObjectReader reader;
 
@@ -108,10 +124,15 @@ final class TypedJson {
         if (cause instanceof StreamReadException syntax) {
             return syntaxProblemOf(syntax);
         }
+        Matcher time = TIME_TYPE.matcher(brief(failure.getOriginalMessage()));
+        if (time.lookingAt() && TIME_EXAMPLES.containsKey(time.group(1))) {
+            return "must be text in the form of " + TIME_EXAMPLES.get(time.group(1));
+        }
         if (failure instanceof MismatchedInputException mismatch
                 && !(failure instanceof InvalidTypeIdException)
                 && mismatch.getTargetType() != null) {
-            return "must be " + describe(mismatch.getTargetType());
+            boolean isMissing = String.valueOf(failure.getOriginalMessage()).contains("`null`");
+            return "must be " + describe(mismatch.getTargetType()) + (isMissing ? ", and cannot be left out" : "");
         }
         return "is invalid: " + brief(failure.getOriginalMessage());
     }
@@ -131,7 +152,7 @@ final class TypedJson {
         if (type.isEnum()) {
             return "one of " + brief(Arrays.toString(type.getEnumConstants()));
         }
-        return JsonSchemas.nounOf(type) + (type.isPrimitive() ? ", and cannot be left out" : "");
+        return JsonSchemas.nounOf(type);
     }
 
     private static String pathOf(JsonMappingException failure) {
