@@ -11,8 +11,8 @@ import tempfile
 import threading
 import unittest
 
-JAVA = ["java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+NeverActAsServerClassMachine", "-jar"]
-PANDO = JAVA + [os.environ["PANDO_JAR"]]
+JAVA = ["java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+NeverActAsServerClassMachine"]
+PANDO = JAVA + ["-jar", os.environ["PANDO_JAR"]]
 RECIPES = "--map settings --locks locks --queue jobs --counter visits".split()
 TOKEN = "0123456789abcdef"
 NAME = "a/b ü?#%.."
@@ -35,12 +35,17 @@ class ServerTest(unittest.TestCase):
         url = read_url(server.stdout)
         threading.Thread(target=server.communicate, daemon=True).start()
 
-        options = ["-g", "python", "-i", f"{url}/openapi.json", "-o", work, "--package-name", package]
-        code_only = ["--global-property", "apiDocs=false,modelDocs=false,apiTests=false,modelTests=false"]
-        subprocess.run([*JAVA, os.environ["GENERATOR_JAR"], "generate", *options, *code_only], check=True, stdout=subprocess.DEVNULL)
-        sys.path.append(work)
-        cls.models = importlib.import_module(package)
+        cls.models = generate_client(url, work, package)
         cls.api = cls.models.DefaultApi(cls.models.ApiClient(cls.models.Configuration(host=url, access_token=TOKEN)))
+
+
+def generate_client(url, directory, package):
+    """Generates a client from a server's document, and returns its package."""
+    options = ["-g", "python", "-i", f"{url}/openapi.json", "-o", directory, "--package-name", package]
+    code_only = ["--global-property", "apiDocs=false,modelDocs=false,apiTests=false,modelTests=false"]
+    subprocess.run([*JAVA, "-jar", os.environ["GENERATOR_JAR"], "generate", *options, *code_only], check=True, stdout=subprocess.DEVNULL)
+    sys.path.append(directory)
+    return importlib.import_module(package)
 
 
 def read_url(output):
@@ -145,7 +150,11 @@ def time_out(*_):
     raise TimeoutError(f"The tests took more than {TIMEOUT_SECONDS} s.")
 
 
-if __name__ == "__main__":
+def main():
     signal.signal(signal.SIGALRM, time_out)
     signal.alarm(TIMEOUT_SECONDS)
     unittest.main()
+
+
+if __name__ == "__main__":
+    main()
