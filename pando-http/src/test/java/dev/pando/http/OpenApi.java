@@ -19,8 +19,12 @@ public record OpenApi(JsonNode document) {
 
     /** Validates a value against the named schema. */
     public List<String> violations(String schema, JsonNode value) {
-        ObjectNode root = Json.object();
-        root.put("$ref", "#/components/schemas/" + schema);
+        return violations(Json.object().put("$ref", "#/components/schemas/" + schema), value);
+    }
+
+    /** Validates a value against a schema that may refer to the document's components. */
+    List<String> violations(JsonNode schema, JsonNode value) {
+        ObjectNode root = schema.deepCopy();
         root.set("components", document.get("components"));
         return SCHEMAS.getSchema(root).validate(value).stream()
                 .map(Error::toString)

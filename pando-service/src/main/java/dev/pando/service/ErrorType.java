@@ -88,7 +88,7 @@ final class ErrorType implements Declarations.Declared {
     ObjectNode schema(JsonSchemas schemas) {
         ObjectNode schema = ExactJson.object().put("type", "object");
         ObjectNode properties = schema.putObject("properties");
-        parts.forEach((field, part) -> properties.set(field, schemas.of(part.json())));
+        parts.forEach((field, part) -> properties.set(field, schemas.ofField(part.json())));
         return schema;
     }
 

@@ -66,9 +66,19 @@ public final class ServiceOpenApi {
         }
         ((ObjectNode) operation.at("/requestBody/content").path(Exchange.JSON)).set("schema", types.body());
         ObjectNode responses = (ObjectNode) operation.path("responses");
-        ((ObjectNode) responses.at("/200/content").path(Exchange.JSON)).set("schema", types.result());
+        ((ObjectNode) responses.at("/200/content").path(Exchange.JSON)).set("schema", asResponse(types.result()));
         responses.remove(request.hasResult() ? "204" : "200");
         return operation;
+    }
+
+    /** A generator takes a response of the format {@code byte} for raw bytes, and would keep the JSON string's quotes. */
+    private static ObjectNode asResponse(ObjectNode result) {
+        JsonNode value = result.has("anyOf") ? result.at("/anyOf/0") : result;
+        if (value instanceof ObjectNode schema && schema.path("format").asText().equals("byte")) {
+            schema.remove("format");
+            schema.put("description", "Bytes in Base64.");
+        }
+        return result;
     }
 
     /** Adds a problem whose {@code error} is one of the service's, and returns its name. */

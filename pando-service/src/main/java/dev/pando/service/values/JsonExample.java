@@ -22,7 +22,8 @@ final class JsonExample {
     private JsonNode valueOf(JsonNode schema, int depth) {
         if (schema.has("$ref")) {
             String name = schema.path("$ref").asText().substring(JsonSchemas.REFERENCE.length());
-            return depth < MAX_DEPTH ? valueOf(components.path(name), depth + 1) : NODES.objectNode();
+            JsonNode component = components.path(name);
+            return depth < MAX_DEPTH || component.has("enum") ? valueOf(component, depth + 1) : NODES.objectNode();
         }
         JsonNode choices = schema.has("anyOf") ? schema.path("anyOf") : schema.path("oneOf");
         if (!choices.isEmpty()) {

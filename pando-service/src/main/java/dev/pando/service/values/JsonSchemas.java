@@ -1,5 +1,6 @@
 package dev.pando.service.values;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -7,13 +8,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.AnnotatedArrayType;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -28,13 +37,15 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives the JSON Schema of declared types from the serializers of their mapper, for an OpenAPI 3.1 document. It
- * collects each class as a named component. A type with its own serializer may be any JSON. Not thread-safe.
+ * collects each class and enum as a named component. A type or a property with its own serializer or format may be any
+ * JSON. Not thread-safe.
  */
 public final class JsonSchemas {
     public static final String REFERENCE = "#/components/schemas/";
@@ -72,7 +83,12 @@ public final class JsonSchemas {
     private record Scalar(String type, String format) {}
 
     /** The property that names the case of a sealed type, and its value for one case. */
-    private record Tag(String property, String name) {}
+    private record Tag(String property, String name) {
+        static Tag of(Class<?> type, TypeSerializer tagging) {
+            return new Tag(
+                    tagging.getPropertyName(), tagging.getTypeIdResolver().idFromValueAndType(null, type));
+        }
+    }
 
     /**
      * @param prefix starts the name of each component
@@ -84,7 +100,12 @@ public final class JsonSchemas {
     }
 
     public ObjectNode of(JsonType type) {
-        return of(type.type(), type.mapper());
+        return of(type.type(), type.mapper(), null);
+    }
+
+    /** Like {@link #of(JsonType)}, for a field of a class that is not a record. Nothing keeps it from being null. */
+    public ObjectNode ofField(JsonType type) {
+        return type.type().isPrimitive() ? of(type) : orNull(of(type));
     }
 
     private static @Nullable Scalar scalarOf(Class<?> type) {
@@ -116,21 +137,54 @@ public final class JsonSchemas {
         return "a value of type " + type.getSimpleName() + form;
     }
 
-    private ObjectNode of(JavaType type, ObjectMapper mapper) {
+    /** @param declared the type with its annotations, or null if it is not that of a field */
+    private ObjectNode of(JavaType type, ObjectMapper mapper, @Nullable AnnotatedType declared) {
         Class<?> raw = type.getRawClass();
         Scalar scalar = scalarOf(raw);
         if (raw.isEnum()) {
-            return ofEnum(raw, mapper);
+            return reference(raw.getName(), type, () -> ofEnum(raw, mapper));
         } else if (scalar != null) {
             return Types.isOptionalNumber(raw) ? orNull(ofScalar(scalar)) : ofScalar(scalar);
         } else if (raw == Optional.class) {
-            return orNull(of(type.containedTypeOrUnknown(0), mapper));
+            return orNull(ofContent(type.containedTypeOrUnknown(0), mapper, declared));
         } else if (type.isMapLikeType()) {
-            return typed("object").set("additionalProperties", of(type.getContentType(), mapper));
+            return typed("object").set("additionalProperties", ofContent(type.getContentType(), mapper, declared));
         } else if (type.isArrayType() || type.isCollectionLikeType()) {
-            return typed("array").set("items", of(type.getContentType(), mapper));
+            return typed("array").set("items", ofContent(type.getContentType(), mapper, declared));
         }
-        return Types.isOfJdk(raw) ? NODES.objectNode() : ofClass(type, mapper, null);
+        return Types.isOfJdk(raw) ? NODES.objectNode() : ofClass(type, mapper, ownTagOf(type, mapper));
+    }
+
+    /** Returns the schema of the elements or values in a container. */
+    private ObjectNode ofContent(JavaType type, ObjectMapper mapper, @Nullable AnnotatedType container) {
+        AnnotatedType declared = contentOf(container);
+        ObjectNode schema = of(type, mapper, declared);
+        return declared != null && Nulls.isMarked(declared) ? orNull(schema) : schema;
+    }
+
+    private static @Nullable AnnotatedType contentOf(@Nullable AnnotatedType container) {
+        if (container instanceof AnnotatedParameterizedType generic) {
+            AnnotatedType[] arguments = generic.getAnnotatedActualTypeArguments();
+            return arguments.length == 0 ? null : arguments[arguments.length - 1];
+        }
+        return container instanceof AnnotatedArrayType array ? array.getAnnotatedGenericComponentType() : null;
+    }
+
+    /** Returns the tag that a concrete class has even where its sealed type is not the declared one, or else null. */
+    private static @Nullable Tag ownTagOf(JavaType type, ObjectMapper mapper) {
+        TypeSerializer tagging = type.isConcrete() ? taggingOf(type, mapper) : null;
+        if (tagging == null || tagging.getTypeInclusion() != JsonTypeInfo.As.PROPERTY) {
+            return null;
+        }
+        return Tag.of(type.getRawClass(), tagging);
+    }
+
+    private static @Nullable TypeSerializer taggingOf(JavaType type, ObjectMapper mapper) {
+        try {
+            return mapper.getSerializerProviderInstance().findTypeSerializer(type);
+        } catch (JsonMappingException e) {
+            return null;
+        }
     }
 
     private static ObjectNode typed(String type) {
@@ -149,6 +203,9 @@ public final class JsonSchemas {
     }
 
     private static ObjectNode orNull(ObjectNode schema) {
+        if (schema.isEmpty() || schema.has("anyOf")) {
+            return schema; // it allows null already
+        }
         ObjectNode either = NODES.objectNode();
         either.putArray("anyOf").add(schema).add(typed("null"));
         return either;
@@ -156,7 +213,11 @@ public final class JsonSchemas {
 
     /** @param tag null unless the class is a case of a sealed type */
     private ObjectNode ofClass(JavaType type, ObjectMapper mapper, @Nullable Tag tag) {
-        String key = type.toCanonical() + " " + tag;
+        return reference(type.toCanonical() + " " + tag, type, () -> componentOf(type, mapper, tag));
+    }
+
+    /** Returns a reference to a component, and adds the component if its key is new. */
+    private ObjectNode reference(String key, JavaType type, Supplier<ObjectNode> content) {
         String name = names.get(key);
         if (name == null && names.size() >= MAX_COMPONENTS) {
             return NODES.objectNode();
@@ -165,7 +226,7 @@ public final class JsonSchemas {
             name = unusedName(prefix + nameOf(type));
             names.put(key, name);
             ObjectNode component = components.putObject(name); // before its parts, which may refer to it
-            component.setAll(componentOf(type, mapper, tag));
+            component.setAll(content.get());
         }
         return NODES.objectNode().put("$ref", REFERENCE + name);
     }
@@ -189,13 +250,13 @@ public final class JsonSchemas {
         SerializerProvider serializers = mapper.getSerializerProviderInstance();
         AnnotatedMember whole = mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
         if (whole != null) {
-            return of(whole.getType(), mapper);
+            return of(whole.getType(), mapper, null);
+        }
+        TypeSerializer tagging = type.isConcrete() ? null : taggingOf(type, mapper);
+        if (tagging != null) {
+            return ofCases(type, mapper, tagging);
         }
         try {
-            TypeSerializer tagging = tag == null ? serializers.findTypeSerializer(type) : null;
-            if (tagging != null && Modifier.isAbstract(type.getRawClass().getModifiers())) {
-                return ofCases(type, mapper, tagging);
-            }
             JsonSerializer<?> serializer = serializers.findValueSerializer(type);
             if (serializer instanceof BeanSerializerBase bean) {
                 return ofProperties(type, mapper, bean, tag);
@@ -219,8 +280,7 @@ public final class JsonSchemas {
             if (found.isEnum()) {
                 return NODES.objectNode(); // an enum's constant has no property for the tag
             }
-            Tag tag = new Tag(
-                    tagging.getPropertyName(), tagging.getTypeIdResolver().idFromValueAndType(null, found));
+            Tag tag = Tag.of(found, tagging);
             ObjectNode reference = ofClass(mapper.constructType(found), mapper, tag);
             cases.add(reference);
             mapping.put(tag.name, reference.path("$ref").asText());
@@ -249,14 +309,31 @@ public final class JsonSchemas {
         bean.properties().forEachRemaining(property -> {
             Class<?> raw = property.getType().getRawClass();
             boolean isOptional = raw == Optional.class || Types.isOptionalNumber(raw);
-            boolean isNullable = !isOptional
-                    && Nulls.mayBeNull(type.getRawClass(), property.getMember().getName());
-            ObjectNode part = of(property.getType(), mapper);
+            boolean isNullable = type.isRecordType()
+                    ? Nulls.mayBeNull(type.getRawClass(), property.getMember().getName())
+                    : !raw.isPrimitive();
+            ObjectNode part = ofProperty(property, mapper);
             properties.set(property.getName(), isNullable ? orNull(part) : part);
             if (type.isRecordType() && !isOptional && !isNullable) {
                 required.add(property.getName());
             }
         });
         return required.isEmpty() ? schema : schema.set("required", required);
+    }
+
+    private ObjectNode ofProperty(PropertyWriter property, ObjectMapper mapper) {
+        boolean hasOwnFormat =
+                property.getAnnotation(JsonSerialize.class) != null || property.getAnnotation(JsonFormat.class) != null;
+        if (hasOwnFormat) {
+            return NODES.objectNode();
+        }
+        Member member = property.getMember().getMember();
+        AnnotatedType declared = null;
+        if (member instanceof Field field) {
+            declared = field.getAnnotatedType();
+        } else if (member instanceof Method getter) {
+            declared = getter.getAnnotatedReturnType();
+        }
+        return of(property.getType(), mapper, declared);
     }
 }

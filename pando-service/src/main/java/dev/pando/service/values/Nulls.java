@@ -1,6 +1,7 @@
 package dev.pando.service.values;
 
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,6 +36,11 @@ public final class Nulls {
     private static boolean isMarked(Field field) {
         String annotations = field.getAnnotatedType() + Arrays.toString(field.getAnnotations());
         return annotations.contains("Nullable(");
+    }
+
+    /** Returns whether a type itself is marked as nullable, regardless of its arguments. */
+    static boolean isMarked(AnnotatedType type) {
+        return Arrays.toString(type.getAnnotations()).contains("Nullable(");
     }
 
     /** Returns whether a record's component is marked as nullable. */
