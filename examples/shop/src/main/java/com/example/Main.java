@@ -3,12 +3,10 @@ package com.example;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.http.HttpServer;
 import dev.pando.service.Handlers;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 
 /** Starts instance 1, 2 or 3 of the shop. Without an argument, it starts all three in this process. */
 public final class Main {
@@ -25,30 +23,24 @@ public final class Main {
             System.err.println("Name an instance (1, 2 or 3), or none to start all three.");
             System.exit(2);
         }
-        // By default, the JDK's HTTP server delays small responses, and has no limits.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-        System.setProperty("sun.net.httpserver.maxReqTime", "60");
-        System.setProperty("jdk.httpserver.maxConnections", "1000");
-
-        Executor executor = Executors.newCachedThreadPool();
         for (String instance : chosen) { // together, because a new cluster waits for all of its peers
-            executor.execute(() -> run(Integer.parseInt(instance), executor));
+            new Thread(() -> run(Integer.parseInt(instance))).start();
         }
     }
 
-    private static void run(int instance, Executor executor) {
+    private static void run(int instance) {
         String name = "Instance " + instance;
         System.out.println(
                 name + " is starting in process " + ProcessHandle.current().pid());
         RaftOptions options =
                 Raft.options().peers(PEERS).dataDir(Path.of("data", (USES_SQLITE ? "sqlite-" : "shop-") + instance));
         try (Member member = HANDLERS.register(options).run(PEERS.get(instance - 1));
-                HttpFront front = new HttpFront(member, 8080 + instance, executor)) {
+                HttpServer server = HttpServer.start(member, ":" + (8080 + instance), Shop.SERVICE)) {
             Outbox.deliver(member, email -> System.out.println(name + " sends " + email));
-            System.out.println(name + " serves " + front.url());
+            System.out.println(name + " serves " + server.uri());
             member.closed().join();
-        } catch (IOException | RuntimeException e) {
-            System.err.println(name + " (HTTP port " + (8080 + instance) + ") failed: " + e);
+        } catch (RuntimeException e) {
+            System.err.println(name + " failed: " + e);
             System.exit(1);
         }
     }

@@ -1,5 +1,6 @@
 package com.example;
 
+import dev.pando.AccessRole;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
@@ -11,6 +12,7 @@ public final class Shop {
             .command("restock", Restock.class)
             .command("place", Place.class)
             .command("sent", Sent.class)
+            .requireRole(AccessRole.ADMIN, Sent.class)
             .query("find-stock", FindStock.class)
             .query("find-order", FindOrder.class)
             .query("unsent", Unsent.class)
@@ -40,7 +42,7 @@ public final class Shop {
         }
     }
 
-    /** Removes an email from the outbox. */
+    /** Removes an email from the outbox. It is for the {@link Outbox}, so a remote caller needs the admin role. */
     public record Sent(long id) implements Command<Void> {}
 
     public record FindStock(String item) implements Query<Stock> {

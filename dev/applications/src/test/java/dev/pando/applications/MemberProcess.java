@@ -31,8 +31,7 @@ class MemberProcess {
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-Dsun.net.httpserver.nodelay=true");
+            "-XX:-BytecodeVerificationRemote");
     private static final String READY = "ready with snapshot ";
 
     final Path directory;

@@ -2,7 +2,6 @@ package dev.pando.applications;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 
-import com.example.HttpFront;
 import com.example.Outbox;
 import com.example.Shop;
 import com.example.Shop.Email;
@@ -10,6 +9,7 @@ import com.example.SqlShop;
 import com.example.TableShop;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
+import dev.pando.http.HttpServer;
 import dev.pando.service.Handlers;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,7 +18,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Executors;
 
 /** One instance of {@code examples/shop} in a JVM of its own, through all restarts. The test's thread controls it. */
 final class ShopProcess extends MemberProcess {
@@ -56,7 +55,7 @@ final class ShopProcess extends MemberProcess {
         return Files.readAllLines(directory.resolve(EMAILS));
     }
 
-    /** Runs the example's handlers, outbox and front, with frequent snapshots and a file in place of a mail server. */
+    /** Runs the example's handlers, outbox and routes, with frequent snapshots and a file in place of a mail server. */
     public static final class Child {
         private Child() {}
 
@@ -65,12 +64,12 @@ final class ShopProcess extends MemberProcess {
             RaftOptions options = prepareChild(args).compaction(situation -> situation.entries() >= 40);
             Path directory = Path.of(args[0]);
             Handlers<?, ?> handlers = Release.valueOf(System.getenv("RELEASE")).handlers();
-            Member member = handlers.register(options).run(args[2]);
+            Member member = handlers.register(options).attribute("url", args[3]).run(args[2]);
             long snapshotIndex = member.status().vitals().storage().snapshotIndex();
             Outbox.deliver(member, email -> send(email, directory.resolve(EMAILS)));
-            HttpFront front = new HttpFront(member, URI.create(args[3]).getPort(), Executors.newCachedThreadPool());
+            HttpServer server = HttpServer.start(member, URI.create(args[3]).getAuthority(), Shop.SERVICE);
             serve(member, snapshotIndex, toTest, () -> Shop.SERVICE.of(member).read(new Shop.Unsent()));
-            front.close();
+            server.close();
             System.exit(1);
         }
 

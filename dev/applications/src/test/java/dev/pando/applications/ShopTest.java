@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.example.Shop;
+import com.example.Shop.FindOrder;
+import com.example.Shop.FindStock;
 import com.example.Shop.Order;
 import com.example.Shop.Place;
 import com.example.Shop.Restock;
@@ -156,7 +158,7 @@ final class ShopTest {
 
     private void restock(int round) throws Exception {
         for (int instance = 0; instance < shops.size(); instance++) {
-            Reply reply = post(instance, "/stock", "restock-" + round, new Restock("tea", STOCK_PER_KILL));
+            Reply reply = submit(instance, "restock", "restock-" + round, new Restock("tea", STOCK_PER_KILL));
             assertThat(reply.status()).as(reply.body()).isEqualTo(200);
         }
     }
@@ -183,12 +185,13 @@ final class ShopTest {
         startCustomers(round, victimIndex).forEach(customer -> Await.result("a repeated order", customer));
     }
 
-    private int leader() throws Exception {
-        Reply reply = get(shops.get(0), "/leader");
-        String url = JSON.readTree(reply.body()).path("url").asText();
-        List<String> urls = shops.stream().map(shop -> shop.url).toList();
-        assertThat(urls).as(reply.body()).contains(url);
-        return urls.indexOf(url);
+    private int leader() {
+        try (PandoClient client = PandoClient.connect(peers, RealClock.TIMEOUT)) {
+            String url = client.leaderAttributes().get("url");
+            List<String> urls = shops.stream().map(shop -> shop.url).toList();
+            assertThat(urls).contains(url);
+            return urls.indexOf(url);
+        }
     }
 
     /** Lets each customer of a round send its order to all of these instances. Customers begin at different ones. */
@@ -207,10 +210,19 @@ final class ShopTest {
     }
 
     private void order(int customer, int instance) throws Exception {
-        Reply reply = post(instance, "/orders", "order-" + customer, commandOf(customer));
-        assertThat(reply.status()).as(reply.body()).isIn(201, 409);
+        Reply reply = submit(instance, "place", "order-" + customer, commandOf(customer));
+        if (reply.status() != 200) {
+            assertDeclaredError(reply, "out-of-stock");
+        }
         replies.putIfAbsent(customer, reply);
         assertThat(reply).as("the repeated order of customer %d", customer).isEqualTo(replies.get(customer));
+    }
+
+    private static void assertDeclaredError(Reply reply, String error) throws IOException {
+        assertThat(reply.status()).as(reply.body()).isEqualTo(409);
+        assertThat(JSON.readTree(reply.body()).path("error").asText())
+                .as(reply.body())
+                .isEqualTo(error);
     }
 
     private static Place commandOf(int customer) {
@@ -220,7 +232,7 @@ final class ShopTest {
     private List<Order> acknowledgedOrders() throws IOException {
         List<Order> orders = new ArrayList<>();
         for (Map.Entry<Integer, Reply> reply : replies.entrySet()) {
-            if (reply.getValue().status() == 201) {
+            if (reply.getValue().status() == 200) {
                 Order order = JSON.readValue(reply.getValue().body(), Order.class);
                 assertThat(new Place(order.item(), order.count(), order.customer()))
                         .isEqualTo(commandOf(reply.getKey()));
@@ -235,11 +247,12 @@ final class ShopTest {
 
     private void checkState(ShopProcess shop, List<Order> orders) throws Exception {
         for (Order order : orders) {
-            assertThat(get(shop, "/orders/" + order.id())).isEqualTo(found(order));
+            assertThat(read(shop, "find-order", new FindOrder(order.id()))).isEqualTo(found(order));
         }
-        assertThat(get(shop, "/orders/" + (orders.size() + 1)).status()).isEqualTo(404);
+        assertDeclaredError(read(shop, "find-order", new FindOrder(orders.size() + 1)), "no-such-order");
         long sold = orders.stream().mapToLong(Order::count).sum();
-        assertThat(get(shop, "/stock/tea")).isEqualTo(found(new Stock("tea", (long) rounds * STOCK_PER_KILL - sold)));
+        assertThat(read(shop, "find-stock", new FindStock("tea")))
+                .isEqualTo(found(new Stock("tea", (long) rounds * STOCK_PER_KILL - sold)));
     }
 
     /** Returns the number of emails, including duplicates. */
@@ -263,23 +276,27 @@ final class ShopTest {
     }
 
     /** Fails over like a load balancer. Only one instance is down at a time, so the next one must respond. */
-    private Reply post(int instance, String path, String key, Object command) throws Exception {
-        HttpRequest.Builder request = HttpRequest.newBuilder()
-                .header("Idempotency-Key", key)
-                .POST(BodyPublishers.ofString(JSON.writeValueAsString(command)));
+    private Reply submit(int instance, String name, String key, Object command) throws Exception {
+        HttpRequest.Builder request = requestWith(command).header("Idempotency-Key", key);
         try {
-            return send(shops.get(instance), path, request);
+            return send(shops.get(instance), "commands/" + name, request);
         } catch (IOException e) {
-            return send(shops.get((instance + 1) % shops.size()), path, request);
+            return send(shops.get((instance + 1) % shops.size()), "commands/" + name, request);
         }
     }
 
-    private Reply get(ShopProcess shop, String path) throws Exception {
-        return send(shop, path, HttpRequest.newBuilder());
+    private Reply read(ShopProcess shop, String name, Object query) throws Exception {
+        return send(shop, "queries/" + name, requestWith(query));
+    }
+
+    private static HttpRequest.Builder requestWith(Object body) throws IOException {
+        return HttpRequest.newBuilder()
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(JSON.writeValueAsString(body)));
     }
 
     private Reply send(ShopProcess shop, String path, HttpRequest.Builder builder) throws Exception {
-        HttpRequest request = builder.uri(URI.create(shop.url + path))
+        HttpRequest request = builder.uri(URI.create(shop.url + "/services/shop/" + path))
                 .timeout(RealClock.TIMEOUT)
                 .build();
         HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
