@@ -37,6 +37,7 @@ public final class Shipping {
 
     public record Item(String name, BigDecimal price, List<Item> parts) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // applications have such records too
     public record Parcel(
             UUID id,
             List<Item> items,
