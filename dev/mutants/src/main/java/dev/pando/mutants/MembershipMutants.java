@@ -225,8 +225,10 @@ final class MembershipMutants {
                     "Recovery writes the single-member configuration before the new cluster id.",
                     RAFT.edit("runtime/bootstrap/LocalRecovery", """
                             directory.save(recoveredIdentity(cluster, lostAddresses));
+                            advance.writeTo(store);
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             """, """
+                            advance.writeTo(store);
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             directory.save(recoveredIdentity(cluster, lostAddresses));
                             """)),
