@@ -178,10 +178,10 @@ public final class Survey {
         return trash.getOrDefault(name, List.of());
     }
 
-    /** Returns whether a foreign host has taken an enrolled host's address. No plan may touch that host's groups. */
+    /** Returns whether a foreign host has taken a recorded host's address. No plan may touch that host's groups. */
     private boolean isUnrelated(HostInfo host) {
         boolean isEmpty = !host.hasFleet() && host.replicas() == 0;
-        if (isEmpty || !isRecordedAsEnrolled(host.address()) || hasFleetId(host)) {
+        if (isEmpty || !isRecordedAndNotAwaited(host.address()) || hasFleetId(host)) {
             return false;
         }
         // A host that a merge or a rebuild has not reached yet has another fleet id, but is related.
@@ -191,6 +191,18 @@ public final class Survey {
     /** Returns whether a host reports that it is in the surveyed fleet. */
     private boolean hasFleetId(HostInfo host) {
         return fleet != null && fleet.id().equals(Optional.of(host.fleet()));
+    }
+
+    private boolean isRecordedAndNotAwaited(String address) {
+        if (fleet == null) {
+            return false;
+        }
+        return fleet.hosts().stream().anyMatch(host -> host.address().equals(address) && !isAwaited(host));
+    }
+
+    /** Returns whether the fleet would import the groups of any host that responds at this host's address. */
+    private boolean isAwaited(Fleet.HostState host) {
+        return isEnrolling(host) && !host.isDrained() && !isGivenUp(host.address());
     }
 
     private boolean isRecordedAsEnrolled(String address) {

@@ -225,6 +225,17 @@ final class DiagnosisTest {
     }
 
     @Test
+    void anUnrelatedHostBringsNoGroupToADrainedAddressThatNeverEnrolled() {
+        fleet.run(OLD, "ab");
+        fleet.fail(NEW, "c");
+        fleet.unrelated = "c";
+        fleet.enrolling = "c";
+        fleet.drained = "c";
+        fleet.via = "abc";
+        assertThat(troubles()).containsExactly("host-unrelated: stop-host c, remove-host c, merge c");
+    }
+
+    @Test
     void theTrashOffersAClusterThatHasNoOtherReplica() {
         fleet.trash.put("c", OLD);
         assertThat(troubles()).containsExactly("trash: backup c OLD, adopt OLD");

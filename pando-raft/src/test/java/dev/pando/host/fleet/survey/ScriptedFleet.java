@@ -52,6 +52,12 @@ final class ScriptedFleet implements Hosts {
     String down = "";
     String drained = "";
 
+    /** The hosts that the metadata lists as not enrolled. */
+    String enrolling = "";
+
+    /** The hosts that the census asks first. */
+    String via = "a";
+
     /** The hosts that report that their fleet does not know them. */
     String unknown = "";
 
@@ -121,14 +127,18 @@ final class ScriptedFleet implements Hosts {
 
     GroupListing list() {
         List<Fleet.HostState> states = hostsIn(hosts)
-                .map(host -> new Fleet.HostState(host, "", drained.contains(host), true, "ok"))
+                .map(host -> new Fleet.HostState(host, "", drained.contains(host), true, recordedCondition(host)))
                 .toList();
         Fleet fleet = new Fleet(Optional.of(FLEET), Optional.of("a"), "", states, List.of());
         Ledger ledger =
                 new Ledger(Set.of(), /* hasEarlierDeletions= */ false, successions, List.of(), Map.of(), Origin.NONE);
         Request.Directory directory = new Request.Directory(fleet, hasQuorum, records, Optional.of(ledger));
-        Census census = Census.take(this, List.of("a"), host -> true).join();
+        Census census = Census.take(this, hostsIn(via).toList(), host -> true).join();
         return Surveyor.survey(census, directory, Set.of()).join().listing(List.of());
+    }
+
+    private String recordedCondition(String host) {
+        return enrolling.contains(host) ? "enrolling" : "ok";
     }
 
     @Override
