@@ -5,6 +5,7 @@ import static dev.pando.testkit.disaster.FleetSite.SECOND;
 import dev.pando.Peer;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.GroupRecord;
+import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.situation.Situation;
@@ -87,6 +88,7 @@ final class LateNews {
         }
         List<OperatedHost> fleet = site.hosts(host -> host.directory.fleet == facts && isServing(host));
         return fleet.stream()
+                .filter(LateNews::isEnrolled)
                 .flatMap(host -> site.groups.stream().flatMap(group -> targetOn(host, group, fleet).stream()))
                 .toList();
     }
@@ -95,6 +97,14 @@ final class LateNews {
         return host.metadataMember()
                 .filter(member -> member.readiness().isReady())
                 .isPresent();
+    }
+
+    /** Until a host has enrolled, its fleet may not know its clusters, and so can neither delete nor change them. */
+    private static boolean isEnrolled(OperatedHost host) {
+        return host.fleet().stream()
+                .flatMap(fleet -> fleet.hosts().stream())
+                .filter(recorded -> recorded.address().equals(host.address()))
+                .anyMatch(recorded -> !recorded.condition().equals(HostConditions.ENROLLING));
     }
 
     private static Optional<Target> targetOn(OperatedHost host, String group, List<OperatedHost> fleet) {
