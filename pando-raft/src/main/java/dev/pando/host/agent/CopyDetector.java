@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Decides what a host of a fleet does when its data exists on two sides: after a move or a rebuild, the <em>old</em>
@@ -346,7 +347,11 @@ final class CopyDetector {
         return resources.directory().fleet().id();
     }
 
+    /** Returns the fleet's hosts. A fenced host does not update its saved contacts, so the metadata may list more. */
     private List<String> contacts() {
-        return resources.directory().fleet().contacts();
+        Stream<String> saved = resources.directory().fleet().contacts().stream();
+        Stream<String> listed =
+                self.get().neighbours().stream().filter(address -> !address.equals(resources.address()));
+        return Stream.concat(saved, listed).distinct().toList();
     }
 }

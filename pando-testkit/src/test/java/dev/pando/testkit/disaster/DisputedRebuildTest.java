@@ -1,0 +1,42 @@
+package dev.pando.testkit.disaster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Rebuilds a fleet from a copy of one host, which fences the old hosts that cannot find that host's original. */
+@Tag("slow")
+final class DisputedRebuildTest {
+    private final ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 3, /* replicas= */ 3);
+    private final OperatedHost isolated = fleet.host(2);
+
+    @Test
+    void fenceEndsIfTheOriginalHasEnrolledInTheHostsAbsence() {
+        isolated.stop();
+        fleet.addHosts(1);
+        OperatedHost original = fleet.host(3);
+        List<OperatedHost> others = List.of(fleet.host(0), fleet.host(1), original);
+        OperatedHost copy = fleet.copyOf(original);
+        for (OperatedHost other : others) {
+            fleet.disconnect(copy, other);
+            fleet.disconnect(isolated, other);
+        }
+        copy.start();
+        fleet.passSeconds(5);
+        fleet.assertSucceeds(fleet.via(copy).rebuildFleetOutOfReach(copy));
+        isolated.start();
+        fleet.passUntil(this::isFenced);
+
+        others.forEach(other -> fleet.connect(isolated, other));
+
+        fleet.passUntil(() -> !isFenced());
+        fleet.passUntil(isolated::hasAlarm);
+        assertThat(isFenced()).isFalse();
+    }
+
+    private boolean isFenced() {
+        return isolated.runtime().status().recovery().isFenced();
+    }
+}
