@@ -17,6 +17,8 @@
   <properties>
     <!-- Spring Boot's Micrometer version, to match the other Micrometer modules that it brings. -->
     <micrometer.version>1.15.12</micrometer.version>
+    <!-- Spring Boot's Jetty version, to match the other Jetty modules that it selects. -->
+    <jetty.version>12.0.36</jetty.version>
     <!-- Spring's classes carry annotations of libraries that an application need not have. -->
     <pando.xlint>all,-processing,-classfile</pando.xlint>
     <pando.testForks>1</pando.testForks>
@@ -47,6 +49,12 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-service</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- For pando.http.listen. -->
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-http</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- Used if the application has Micrometer, for example through Actuator. -->

@@ -19,6 +19,7 @@ import org.springframework.core.env.Environment;
  * Configures a {@link dev.pando.Member} bean, unless the application defines its own, and a bean for each recipe
  * (ready-made state machine) named in {@link PandoProperties}. With {@code pando-service}, the member runs each
  * {@code Handlers} bean, and the handlers named {@code shop} get a {@code ServiceClient} bean named {@code shopClient}.
+ * With {@code pando-http}, the property {@code pando.http.listen} serves the member and its services over HTTP.
  *
  * @apiNote Application API.
  * @since 0.1
@@ -26,7 +27,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)
 @EnableConfigurationProperties(PandoProperties.class)
-@Import({RecipeBeanRegistrar.class, ServiceConfiguration.class})
+@Import({RecipeBeanRegistrar.class, ServiceConfiguration.class, HttpConfiguration.class, MissingHttpConfiguration.class})
 public class PandoAutoConfiguration {
 
     @Bean

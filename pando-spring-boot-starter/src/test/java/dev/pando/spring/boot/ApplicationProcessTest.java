@@ -152,9 +152,10 @@ final class ApplicationProcessTest {
     }
 
     @Test
-    void applicationRunsWithoutTheServiceModule() throws Exception {
+    void applicationRunsWithoutTheServiceAndHttpModules() throws Exception {
         String classPath = Stream.of(ChildJvm.CLASS_PATH.split(File.pathSeparator))
                 .filter(entry -> !entry.contains(File.separator + "pando-service" + File.separator))
+                .filter(entry -> !entry.contains(File.separator + "pando-http" + File.separator))
                 .collect(Collectors.joining(File.pathSeparator));
 
         Process application =
@@ -165,6 +166,7 @@ final class ApplicationProcessTest {
 
     @Test
     void aotProcessedApplicationHasItsRecipesAndAdapters() throws Exception {
+        Files.writeString(dir.resolve("application.properties"), "pando.http.listen=:0\n", StandardOpenOption.APPEND);
         generateAotSources();
         assertThat(dir.resolve("data")).doesNotExist();
 

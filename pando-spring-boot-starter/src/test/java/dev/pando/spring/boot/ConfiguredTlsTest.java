@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.PandoClient;
+import dev.pando.http.HttpServer;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
@@ -67,6 +68,16 @@ final class ConfiguredTlsTest {
                             .asString()
                             .doesNotContain("-secret");
                 });
+    }
+
+    @Test
+    void httpServerUsesTheMembersKeyStore() {
+        application(
+                        "pando.http.listen=:0",
+                        "pando.tls.key-store.path=" + file("member.p12"),
+                        "pando.tls.key-store.password=store-secret",
+                        "pando.tls.authorities=" + file("ca.crt"))
+                .run(context -> assertThat(context.getBean(HttpServer.class).uri()).hasScheme("https"));
     }
 
     @Test
