@@ -27,7 +27,6 @@
     <log4j2.version>2.25.5</log4j2.version>
     <logback.version>1.5.38</logback.version>
     <micrometer.version>1.16.9</micrometer.version>
-    <tomcat.version>10.1.59</tomcat.version>
   </properties>
 
   <dependencies>
@@ -42,22 +41,22 @@
       <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-http</artifactId>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
+    <!-- These two provide /metrics. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
-      <scope>test</scope>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.pando</groupId>
-      <artifactId>pando-http</artifactId>
-      <version>0.6.0-SNAPSHOT</version>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,6 +1,2 @@
-server:
-  shutdown: graceful           # requests are finished before the member stops
-management:
-  endpoint.health:
-    probes.enabled: true       # /actuator/health/liveness and /readiness
-    group.readiness.include: readinessState, pando
+pando:
+  http.listen: ":8080"         # the service's routes, the probes, the metrics and the console, on loopback

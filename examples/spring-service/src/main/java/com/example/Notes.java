@@ -21,7 +21,7 @@ class Notes {
 
     private static final Table<String, Note> NOTES = Table.of("notes", String.class, Note.class);
 
-    /** The starter registers these handlers with the member, and adds a {@code ServiceClient} bean that calls them. */
+    /** The starter registers these handlers with the member, and serves them at {@code /services/notes}. */
     @Bean
     static Handlers<?, ?> noteHandlers() {
         return Service.named("notes")

@@ -1,8 +1,10 @@
 package com.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pando.Member;
+import dev.pando.http.HttpServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,8 +29,7 @@ class ThreeInstancesTest {
                 NotesApplication.class,
                 "--logging.level.root=warn",
                 "--spring.main.banner-mode=off",
-                "--server.address=127.0.0.1",
-                "--server.port=0",
+                "--pando.http.listen=:0",
                 "--pando.listen=:0",
                 "--pando.election-timeout=5s", // a busy host must not cause an election
                 "--pando.data-dir=" + dir.resolve(name),
@@ -37,9 +38,15 @@ class ThreeInstancesTest {
 
     private String send(ConfigurableApplicationContext instance, String path, HttpRequest.Builder request)
             throws Exception {
-        String port = instance.getEnvironment().getRequiredProperty("local.server.port");
-        URI uri = URI.create("http://127.0.0.1:" + port + path);
+        URI uri = instance.getBean(HttpServer.class).uri().resolve(path);
         return client.send(request.uri(uri).build(), BodyHandlers.ofString()).body();
+    }
+
+    private String call(ConfigurableApplicationContext instance, String route, String json) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder()
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(json));
+        return send(instance, "/services/notes/" + route, request);
     }
 
     @Test
@@ -48,11 +55,12 @@ class ThreeInstancesTest {
             String join = "--pando.join=" + first.getBean(Member.class).self().address();
             try (ConfigurableApplicationContext second = run("2", join);
                     ConfigurableApplicationContext third = run("3", join)) {
-                send(second, "/notes/milk", HttpRequest.newBuilder().PUT(BodyPublishers.ofString("two pints")));
-                assertEquals("two pints", send(third, "/notes/milk", HttpRequest.newBuilder()));
-                assertEquals("", send(third, "/notes/bread", HttpRequest.newBuilder()));
-                assertEquals(
-                        "{\"status\":\"UP\"}", send(third, "/actuator/health/readiness", HttpRequest.newBuilder()));
+                call(second, "commands/save", "{\"name\": \"milk\", \"text\": \"two pints\"}");
+
+                assertEquals("{\"text\":\"two pints\"}", call(third, "queries/find", "{\"name\": \"milk\"}"));
+                assertEquals("null", call(third, "queries/find", "{\"name\": \"bread\"}"));
+                assertEquals("{\"status\":\"ready\"}", send(third, "/health/ready", HttpRequest.newBuilder()));
+                assertTrue(send(third, "/metrics", HttpRequest.newBuilder()).contains("pando_ready"));
             }
         }
     }
