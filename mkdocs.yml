@@ -26,6 +26,7 @@ nav:
       - guide/sqlite.md
       - guide/sql-libraries.md
       - guide/spring-boot.md
+      - guide/deploying.md
       - guide/coming-from.md
   - Advanced:
       - guide/cluster.md
