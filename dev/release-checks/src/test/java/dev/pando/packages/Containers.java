@@ -63,7 +63,7 @@ final class Containers {
         mount("access.policy", "/etc/pando/access/access.policy");
     }
 
-    /** Makes a path in the working directory appear under {@code /etc/pando} in every container. */
+    /** Makes a path in the working directory appear under {@code /etc/pando} or {@code /opt/app} in every container. */
     void mount(String source, String target) throws IOException {
         Path link = Path.of(local(0, target));
         Files.createDirectories(link.getParent());
@@ -112,6 +112,7 @@ final class Containers {
                 .replaceAll(":8080\\b", ":" + httpPort)
                 .replaceAll(":10240\\b", ":" + raftPort)
                 .replace("/var/lib/pando", volume(number).toString())
-                .replace("/etc/pando", dir.resolve("mounts").toString());
+                .replace("/etc/pando", dir.resolve("mounts").toString())
+                .replace("/opt/app", dir.resolve("app").toString());
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 
 /**
  * Stands in for the nodes of a {@link ControlPlane}: runs each pod as a local process, reports its readiness, and stops
- * it when it is deleted. It runs no preStop hook, so the operator's steps alone must keep the quorum.
+ * it when it is deleted. By default it runs no preStop hook, so the operator's steps alone must keep the quorum.
  *
  * <p>One thread watches the pods. Each start and each stop runs on a thread of its own.
  */
@@ -67,6 +67,7 @@ final class Kubelet implements AutoCloseable {
     private final Map<Integer, String> claims = new ConcurrentHashMap<>();
 
     private volatile StopCheck stopCheck = stopped -> {};
+    private volatile boolean runsHooks;
 
     Kubelet(ControlPlane plane, Containers containers) throws IOException {
         this.plane = plane;
@@ -78,6 +79,19 @@ final class Kubelet implements AutoCloseable {
 
     void afterEachStop(StopCheck check) {
         stopCheck = check;
+    }
+
+    /** Runs each pod's preStop hook from now on, without the hook's sleep. */
+    void enableHooks() {
+        runsHooks = true;
+    }
+
+    /** Returns the pods to which a Service sends requests. */
+    synchronized List<Pod> readyPods() {
+        return pods.values().stream()
+                .map(Running::pod)
+                .filter(pod -> ready.contains(pod.uid()))
+                .toList();
     }
 
     /** Returns the deletions since the last call, such as "pando-2 left 4 ready". */
@@ -139,7 +153,8 @@ final class Kubelet implements AutoCloseable {
             return;
         }
         Process process = containers.start(pod.number(), pod.command(), pod.environment());
-        Daemon daemon = new Daemon(pod.name(), process, " listens on " + containers.address(pod.number()));
+        String startedText = pod.isApplication() ? " serves HTTP at " : " listens on " + containers.address(pod.number());
+        Daemon daemon = new Daemon(pod.name(), process, startedText);
         running.daemon().complete(Optional.of(daemon));
         if (daemon.awaitStart()) {
             awaitReadiness(pod);
@@ -179,6 +194,7 @@ final class Kubelet implements AutoCloseable {
         Optional<Daemon> daemon = running.daemon().join();
         try {
             if (daemon.isPresent()) {
+                runPreStopHook(running.pod());
                 daemon.get().stop();
                 stopCheck.run(running.pod());
             }
@@ -186,6 +202,16 @@ final class Kubelet implements AutoCloseable {
             plane.kubectl("delete pod " + running.pod().name() + " --grace-period=0 --force --wait=false"
                     + " --warnings-as-errors=false");
         }
+    }
+
+    private void runPreStopHook(Pod pod) throws IOException, InterruptedException {
+        if (!runsHooks) {
+            return;
+        }
+        List<String> hook = pod.preStopHook().stream()
+                .map(word -> word.replaceAll("sleep \\d+", "true"))
+                .toList();
+        containers.output(pod.number(), hook, pod.environment());
     }
 
     private void inBackground(Task task) {

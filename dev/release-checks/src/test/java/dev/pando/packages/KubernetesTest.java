@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class KubernetesTest {
     private static final Path ROOT = Project.root().folder();
     private static final String MANIFESTS = "deploy/kubernetes";
+    private static final String EXAMPLE = "examples/spring-service";
     private static final String DRY_RUN = "apply --dry-run=server --validate=strict --filename ";
     private static final Pattern EXEC = Pattern.compile("kubectl exec (\\S+) -- (.*)");
     private static final Pattern COPY = Pattern.compile("kubectl cp (.*?)([\\w-]+):(/.*)");
@@ -58,7 +60,7 @@ final class KubernetesTest {
         List<String> manifests = shell("git -C '" + ROOT + "' grep --untracked -l '^apiVersion:' -- '*.yaml' '*.yml'")
                 .lines()
                 .toList();
-        assertThat(manifests).contains(MANIFESTS + "/pando.yaml", MANIFESTS + "/pando-hosts.yaml");
+        assertThat(manifests).contains(MANIFESTS + "/pando.yaml", MANIFESTS + "/pando-hosts.yaml", EXAMPLE + "/kubernetes.yaml");
 
         for (String manifest : manifests) {
             plane.kubectl(DRY_RUN + "'" + ROOT.resolve(manifest) + "'");
@@ -162,6 +164,42 @@ final class KubernetesTest {
                 .isEmpty();
     }
 
+    @Test
+    void springExampleFailsNoCallDuringARolloutAndIsBackedUp() throws Exception {
+        startControlPlane("notes");
+        shell("cp '" + ROOT.resolve(EXAMPLE) + "/kubernetes.yaml' .");
+        mountTheExamplesImage();
+        startPods("notes");
+        kubelet.enableHooks();
+        assertThat(voters("notes-0")).isEqualTo(addresses(3));
+        String save = Runbook.commands("commands/save").get(0);
+        containers.output(0, List.of("sh", "-c", save), NoteWriters.NO_PROXY);
+
+        try (NoteWriters writers = new NoteWriters(containers, kubelet, save)) {
+            follow("notes:2");
+            System.out.println("Acknowledged writes during the rollout: " + writers.finish());
+        }
+        assertThat(kubelet.takeDeletions())
+                .containsExactly("notes-2 left 2 ready", "notes-1 left 2 ready", "notes-0 left 2 ready");
+        assertThat(voters("notes-0")).isEqualTo(addresses(3));
+
+        follow("pando verify notes.backup");
+        assertThat(kubelet.failures()).isEmpty();
+    }
+
+    /** Mounts the files that the Dockerfile copies. */
+    private void mountTheExamplesImage() throws IOException {
+        Path example = ROOT.resolve(EXAMPLE);
+        for (String line : Files.readAllLines(example.resolve("Dockerfile"))) {
+            String[] words = line.split(" ", -1);
+            if (words[0].equals("COPY")) {
+                Path source = example.resolve(words[1]);
+                assertThat(source).as("a file of the packaged example").exists();
+                containers.mount(source.toString(), words[2]);
+            }
+        }
+    }
+
     private void startControlPlane(String set) throws Exception {
         List<String> names = IntStream.range(0, 5)
                 .mapToObj(number -> set + "-" + number + "." + set)
@@ -171,9 +209,13 @@ final class KubernetesTest {
         shell("mkdir deploy && cp -R '" + ROOT.resolve(MANIFESTS) + "' deploy/"); // the manual edits the manifests
     }
 
-    /** Follows the block that creates a StatefulSet, in a namespace whose quota rejects pods that state no resources. */
     private void deploy(String set) throws Exception {
         startControlPlane(set);
+        startPods(set);
+    }
+
+    /** Follows the block that creates a StatefulSet, in a namespace whose quota rejects pods that state no resources. */
+    private void startPods(String set) throws Exception {
         plane.kubectl("create quota all --hard=requests.cpu=10,requests.memory=20Gi,limits.memory=20Gi");
         containers.mount("pando-tls-holders/member-_." + set, "/etc/pando/tls");
         containers.mount("access.policy", "/etc/pando/access/access.policy");
@@ -223,7 +265,11 @@ final class KubernetesTest {
     }
 
     private List<String> voters() throws IOException, InterruptedException {
-        return json(exec("pando-0", "pando status --json")).getAsJsonArray("members").asList().stream()
+        return voters("pando-0");
+    }
+
+    private List<String> voters(String pod) throws IOException, InterruptedException {
+        return json(exec(pod, "pando status --json")).getAsJsonArray("members").asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(member -> member.get("role").getAsString().matches("leader|voter"))
                 .map(member -> member.get("address").getAsString())

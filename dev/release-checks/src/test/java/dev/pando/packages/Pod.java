@@ -25,7 +25,16 @@ record Pod(Manifest manifest) {
 
     /** Returns false for a temporary pod, which only waits for {@code kubectl exec}. */
     boolean runsPando() {
-        return command().get(0).equals("pando");
+        return isApplication() || command().get(0).equals("pando");
+    }
+
+    /** Returns whether the pod runs an application that embeds Pando, instead of the CLI. */
+    boolean isApplication() {
+        return command().get(0).equals("java");
+    }
+
+    List<String> preStopHook() {
+        return manifest.texts(CONTAINER + "lifecycle/preStop/exec/command");
     }
 
     String claim() {

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads the shell commands of the operations manual. */
+/** Reads the shell commands of the pages about Kubernetes. */
 final class Runbook {
-    private static final List<String> PAGES = List.of("deployment.md", "backup.md");
+    private static final List<String> PAGES = List.of("operations/deployment.md", "operations/backup.md", "guide/deploying.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)\n```$");
 
@@ -20,7 +20,7 @@ final class Runbook {
     static List<String> commands(String containing) throws IOException {
         List<String> found = new ArrayList<>();
         for (String page : PAGES) {
-            String text = Files.readString(Project.root().folder().resolve("docs/operations/" + page));
+            String text = Files.readString(Project.root().folder().resolve("docs/" + page));
             BLOCK.matcher(text)
                     .results()
                     .map(block -> block.group(1))
