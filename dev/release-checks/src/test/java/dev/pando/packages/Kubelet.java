@@ -153,7 +153,8 @@ final class Kubelet implements AutoCloseable {
             return;
         }
         Process process = containers.start(pod.number(), pod.command(), pod.environment());
-        String startedText = pod.isApplication() ? " serves HTTP at " : " listens on " + containers.address(pod.number());
+        String startedText =
+                pod.isApplication() ? " serves HTTP at " : " listens on " + containers.address(pod.number());
         Daemon daemon = new Daemon(pod.name(), process, startedText);
         running.daemon().complete(Optional.of(daemon));
         if (daemon.awaitStart()) {

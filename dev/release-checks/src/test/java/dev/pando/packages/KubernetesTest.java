@@ -60,7 +60,8 @@ final class KubernetesTest {
         List<String> manifests = shell("git -C '" + ROOT + "' grep --untracked -l '^apiVersion:' -- '*.yaml' '*.yml'")
                 .lines()
                 .toList();
-        assertThat(manifests).contains(MANIFESTS + "/pando.yaml", MANIFESTS + "/pando-hosts.yaml", EXAMPLE + "/kubernetes.yaml");
+        assertThat(manifests)
+                .contains(MANIFESTS + "/pando.yaml", MANIFESTS + "/pando-hosts.yaml", EXAMPLE + "/kubernetes.yaml");
 
         for (String manifest : manifests) {
             plane.kubectl(DRY_RUN + "'" + ROOT.resolve(manifest) + "'");

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 
 /** Reads the shell commands of the pages about Kubernetes. */
 final class Runbook {
-    private static final List<String> PAGES = List.of("operations/deployment.md", "operations/backup.md", "guide/deploying.md");
+    private static final List<String> PAGES =
+            List.of("operations/deployment.md", "operations/backup.md", "guide/deploying.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)\n```$");
 

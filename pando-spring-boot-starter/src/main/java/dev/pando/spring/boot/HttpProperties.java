@@ -14,4 +14,5 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * @param readTokenFile File whose first line is a bearer token that allows only reads, reloaded when it changes.
  */
 @ConfigurationProperties("pando.http")
-record HttpProperties(String listen, @Nullable Path tokenFile, @Nullable Path readTokenFile) {}
+record HttpProperties(
+        String listen, @Nullable Path tokenFile, @Nullable Path readTokenFile) {}

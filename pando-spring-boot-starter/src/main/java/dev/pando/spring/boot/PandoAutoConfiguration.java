@@ -27,7 +27,8 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)
 @EnableConfigurationProperties(PandoProperties.class)
-@Import({RecipeBeanRegistrar.class, ServiceConfiguration.class, HttpConfiguration.class, MissingHttpConfiguration.class})
+@Import({RecipeBeanRegistrar.class, ServiceConfiguration.class, HttpConfiguration.class, MissingHttpConfiguration.class
+})
 public class PandoAutoConfiguration {
 
     @Bean

@@ -77,7 +77,8 @@ final class ConfiguredTlsTest {
                         "pando.tls.key-store.path=" + file("member.p12"),
                         "pando.tls.key-store.password=store-secret",
                         "pando.tls.authorities=" + file("ca.crt"))
-                .run(context -> assertThat(context.getBean(HttpServer.class).uri()).hasScheme("https"));
+                .run(context ->
+                        assertThat(context.getBean(HttpServer.class).uri()).hasScheme("https"));
     }
 
     @Test

@@ -109,9 +109,12 @@ final class HttpServerBeanTest {
                 .withUserConfiguration(Sums.class)
                 .run(context -> {
                     assertThat(send(request(context, "/status")).statusCode()).isEqualTo(401);
-                    assertThat(statusWith(READ_TOKEN, request(context, "/status"))).isEqualTo(200);
-                    assertThat(statusWith(READ_TOKEN, addOne(context, "from-0"))).isEqualTo(403);
-                    assertThat(statusWith(FULL_TOKEN, addOne(context, "from-0"))).isEqualTo(200);
+                    assertThat(statusWith(READ_TOKEN, request(context, "/status")))
+                            .isEqualTo(200);
+                    assertThat(statusWith(READ_TOKEN, addOne(context, "from-0")))
+                            .isEqualTo(403);
+                    assertThat(statusWith(FULL_TOKEN, addOne(context, "from-0")))
+                            .isEqualTo(200);
                 });
     }
 
@@ -151,9 +154,8 @@ final class HttpServerBeanTest {
     /** The server rejects the address before it binds it. */
     @Test
     void unprotectedAddressIsRejectedWithThePropertiesToSet() {
-        application("pando.http.listen=0.0.0.0:0")
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .hasMessageContaining("Set pando.http.token-file or pando.tls, or listen on loopback"));
+        application("pando.http.listen=0.0.0.0:0").run(context -> assertThat(context)
+                .getFailure()
+                .hasMessageContaining("Set pando.http.token-file or pando.tls, or listen on loopback"));
     }
 }
