@@ -20,8 +20,9 @@ import picocli.CommandLine.ParameterException;
 final class CommandSnippetsTest {
     private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./|bin/)?pando ([a-z][^\\n|;&#>)]*)");
 
-    /** The hosts' pods have their settings from the manifest. */
-    private static final Pattern SETTINGS = Pattern.compile("--config|PANDO_(CONFIG|VIA|PEERS)=|exec pando-host-");
+    /** The pods of the hosts and of the Spring example have their settings from the manifest. */
+    private static final Pattern SETTINGS =
+            Pattern.compile("--config|PANDO_(CONFIG|VIA|PEERS)=|exec (pando-host|notes)-");
 
     private static final CommandLine CLI = cli(Map.of());
 
