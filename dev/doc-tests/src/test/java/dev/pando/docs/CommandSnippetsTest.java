@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.cli.Main;
 import dev.pando.cli.support.CliContext;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +19,8 @@ import picocli.CommandLine.ParameterException;
 @Tag("extended")
 final class CommandSnippetsTest {
     private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./|bin/)?pando ([a-z][^\\n|;&#>)]*)");
+
+    private static final Pattern WORD = Pattern.compile("'[^']*'(?!\\S)|\\S+");
 
     /** The pods of the hosts and of the Spring example have their settings from the manifest. */
     private static final Pattern SETTINGS =
@@ -66,7 +68,9 @@ final class CommandSnippetsTest {
         String withoutFile = arguments.replaceFirst("--config[ =]\\S+", "--config /dev/null");
         String expanded = withoutFile.replace("$token", "1");
         try {
-            cli.parseArgs(Arrays.stream(expanded.split("\\s+"))
+            cli.parseArgs(WORD.matcher(expanded)
+                    .results()
+                    .map(MatchResult::group)
                     .map(CommandSnippetsTest::unquoted)
                     .toArray(String[]::new));
             return "";
