@@ -288,9 +288,11 @@ final class PandoMetricsTest {
             awaitVoters(member, 2);
             registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
         }
-        try (Member member = StoreMetersTest.OPTIONS.ephemeral().start(":0")) {
-            new PandoMetrics(member).bindTo(registry);
-            registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
+        for (RaftOptions options : List.of(StoreMetersTest.OPTIONS, ServiceMetersTest.OPTIONS)) {
+            try (Member member = options.ephemeral().start(":0")) {
+                new PandoMetrics(member).bindTo(registry);
+                registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
+            }
         }
         List<String> documented = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"))
                 .lines()

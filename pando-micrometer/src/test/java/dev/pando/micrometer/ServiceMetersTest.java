@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.CommandRejectedException;
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
@@ -35,6 +36,11 @@ final class ServiceMetersTest {
             .query("last", Last.class)
             .error("negative", Negative.class);
 
+    static final RaftOptions OPTIONS = SERVICE.transactional(Tables.onHeap(RESULTS))
+            .onCommand(Divide.class, (tx, divide) -> tx.update(RESULTS, "last", 0, last -> divide(divide)))
+            .onQuery(Last.class, (tx, last) -> tx.get(RESULTS, "last").orElse(0))
+            .register(Raft.options());
+
     private static int divide(Divide divide) {
         if (divide.by() < 0) {
             throw new Negative();
@@ -44,12 +50,7 @@ final class ServiceMetersTest {
 
     @Test
     void eachRequestHasItsCallsErrorsAndHandlerTime() {
-        try (Member member = SERVICE.transactional(Tables.onHeap(RESULTS))
-                .onCommand(Divide.class, (tx, divide) -> tx.update(RESULTS, "last", 0, last -> divide(divide)))
-                .onQuery(Last.class, (tx, last) -> tx.get(RESULTS, "last").orElse(0))
-                .register(Raft.options())
-                .ephemeral()
-                .start(":0")) {
+        try (Member member = OPTIONS.ephemeral().start(":0")) {
             ServiceClient sums = SERVICE.of(member);
             sums.submit(new Divide(3));
             assertThatThrownBy(() -> sums.submit(new Divide(-1))).isInstanceOf(Negative.class);
