@@ -65,7 +65,7 @@ final class HttpServerBeanTest {
     }
 
     @Test
-    void nothingIsServedWithoutTheProperty() {
+    void applicationWithoutThePropertyServesNoHttp() {
         application()
                 .withUserConfiguration(Sums.class)
                 .run(context -> assertThat(context).hasSingleBean(Member.class).doesNotHaveBean(HttpServer.class));
