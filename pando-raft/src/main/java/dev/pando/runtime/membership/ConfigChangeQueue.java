@@ -44,6 +44,7 @@ public final class ConfigChangeQueue {
     private final PeerDialer dialer;
     private final CatalogManager catalog;
     private final VoterChecks voters;
+    private final boolean isFleetMetadata;
     private final ArrayDeque<PendingChange> waiting = new ArrayDeque<>();
 
     /** Whether the head of {@link #waiting} has been submitted to the Raft core and awaits its response. */
@@ -94,7 +95,9 @@ public final class ConfigChangeQueue {
             IncarnationRegistry incarnations,
             PeerDialer dialer,
             CatalogManager catalog,
-            VoterChecks voters) {
+            VoterChecks voters,
+            boolean isFleetMetadata) {
+        this.isFleetMetadata = isFleetMetadata;
         this.voters = voters;
         this.catalog = catalog;
         this.levels = levels;
@@ -416,9 +419,11 @@ public final class ConfigChangeQueue {
         }
         boolean isBeingRemoved =
                 node.core().committedConfiguration().configuration().contains(replaced);
-        return isBeingRemoved
-                ? busy("The removal of member " + replaced.brief() + " is not committed yet; retry later.")
-                : invalid("Cannot replace member " + replaced.brief() + ": there is no such member.");
+        if (isBeingRemoved) {
+            return busy("The removal of member " + replaced.brief() + " is not committed yet; retry later.");
+        }
+        // A host names its own former member, which is no typing error. Metadata that went back in time has forgotten it.
+        return isFleetMetadata ? null : invalid("Cannot replace member " + replaced.brief() + ": there is no such member.");
     }
 
     private void onOutcome(PendingChange pending, Outcome outcome) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.core.Ready;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AcceptedCalls;
@@ -216,7 +217,8 @@ public final class NodeComponents {
                 MemberSession.Precheck.of(validator, node.entryLimit()),
                 sessionWiring);
         requests = new LeaderRequestRouter(node, this);
-        configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog, voterChecks);
+        boolean isFleetMetadata = GroupNames.METADATA.equals(resources.environment().groupName());
+        configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog, voterChecks, isFleetMetadata);
         bootstrap = new ClusterBootstrap(node, registry, configChanges);
         unresponsiveMembers = new UnresponsiveMemberRemover(
                 node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());

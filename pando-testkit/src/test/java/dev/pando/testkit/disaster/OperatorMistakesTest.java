@@ -3,6 +3,9 @@ package dev.pando.testkit.disaster;
 import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
+import java.util.TreeMap;
+import java.util.Map;
 import dev.pando.Fleet;
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
@@ -124,6 +127,29 @@ final class OperatorMistakesTest {
         fleet.passSeconds(25);
 
         fleet.assertSucceeds(fleet.via(fleet.host(1)).ensure(List.of(GROUP), /* replicas= */ 2));
+    }
+
+    @Test
+    void hostReplacesAFailedMetadataMemberThatTheMetadataHasForgotten() {
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
+        OperatedHost voter = fleet.host(0);
+        Disks.Image before = fleet.disks.snapshot(voter);
+        fleet.addHosts(1);
+        OperatedHost added = fleet.host(1);
+        Disks.Image image = fleet.disks.snapshot(added);
+        Map<Path, byte[]> withoutLog = new TreeMap<>(image.files());
+        withoutLog.keySet().removeIf(file -> file.toString().matches(".*_fleet.*[.]log"));
+        assertThat(withoutLog).hasSizeLessThan(image.files().size());
+
+        fleet.disks.install(new Disks.Image(added, withoutLog, image.facts(), image.acknowledged()), added);
+        fleet.disks.install(before, voter);
+        voter.start();
+        fleet.passSeconds(3);
+        added.start();
+        fleet.passSeconds(25);
+
+        assertThat(added.metadataMember()).isPresent();
+        assertThat(fleet.troubles(added)).isEmpty();
     }
 
     @Test
