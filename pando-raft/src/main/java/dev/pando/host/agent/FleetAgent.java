@@ -2,6 +2,8 @@ package dev.pando.host.agent;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.StorageFailedException;
+import dev.pando.HostedGroup;
 import dev.pando.Fleet;
 import dev.pando.HostStatus;
 import dev.pando.Member;
@@ -402,6 +404,9 @@ public final class FleetAgent implements Hosts {
         if (isDetaching) {
             former.remember(state());
         }
+        if (replica != null && replica.state() == HostedGroup.State.FAILED) {
+            saveStateOfFailedReplica();
+        }
         if (member == null) {
             local.setAttachment(null);
             controller = null;
@@ -411,6 +416,15 @@ public final class FleetAgent implements Hosts {
                     new Attachment(member, group, new Reconciler(host, resources, group, this, async, screening)));
             controller = null;
             Member.Subscription unused = member.onTerm(term -> wake());
+        }
+    }
+
+    /** The replica may never start again. A rebuild after this host's next restart would then forget the groups' names. */
+    private void saveStateOfFailedReplica() {
+        try {
+            former.save(state());
+        } catch (StorageFailedException e) {
+            enrolment.report(e); // the next tick retries
         }
     }
 

@@ -52,7 +52,7 @@ final class FormerMetadata {
         }
     }
 
-    /** Like {@link #remember}, but durably. Called before the host gives up the replica's files. */
+    /** Like {@link #remember}, but durably. Called if the replica has failed, and before the host gives up its files. */
     void save(Metadata latest) {
         remember(latest);
         if (state.index() == savedIndex) {

@@ -153,6 +153,29 @@ final class OperatorMistakesTest {
     }
 
     @Test
+    void rebuildKeepsTheNamesOfAMetadataReplicaThatFailedBeforeARestart() {
+        ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
+        fleet.addHosts(1);
+        OperatedHost voter = fleet.host(0);
+        OperatedHost survivor = fleet.host(1);
+        Disks.Image before = fleet.disks.snapshot(voter);
+        fleet.assertSucceeds(fleet.via(voter).undrain(voter.address()));
+        fleet.passSeconds(2);
+        fleet.disks.install(before, voter);
+        voter.start();
+        fleet.passUntil(() -> survivor.metadataMember().isEmpty(), FleetSite.SECOND / 1_000);
+        voter.stop();
+        fleet.passSeconds(2);
+
+        survivor.stop();
+        survivor.start();
+        fleet.assertSucceeds(fleet.via(survivor).rebuildFleet());
+        fleet.passSeconds(2);
+
+        assertThat(fleet.list(survivor).groups()).extracting(group -> group.name()).containsExactly(GROUP);
+    }
+
+    @Test
     void copyThatHasEnrolledItselfStillLooksForItsOriginalAfterARestart() {
         ScriptedFleet fleet = new ScriptedFleet(/* hosts= */ 1, /* replicas= */ 1);
         OperatedHost copy = fleet.copyOf(fleet.host(0));
