@@ -2,13 +2,13 @@ package dev.pando.host.agent;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.pando.StorageFailedException;
-import dev.pando.HostedGroup;
 import dev.pando.Fleet;
 import dev.pando.HostStatus;
+import dev.pando.HostedGroup;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.Status;
+import dev.pando.StorageFailedException;
 import dev.pando.access.HostCaller;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.feature.FeatureLevel;

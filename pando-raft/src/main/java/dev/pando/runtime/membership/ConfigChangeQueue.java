@@ -422,8 +422,11 @@ public final class ConfigChangeQueue {
         if (isBeingRemoved) {
             return busy("The removal of member " + replaced.brief() + " is not committed yet; retry later.");
         }
-        // A host names its own former member, which is no typing error. Metadata that went back in time has forgotten it.
-        return isFleetMetadata ? null : invalid("Cannot replace member " + replaced.brief() + ": there is no such member.");
+        // A host names its own former member, which is no typing error. Metadata that went back in time has forgotten
+        // it.
+        return isFleetMetadata
+                ? null
+                : invalid("Cannot replace member " + replaced.brief() + ": there is no such member.");
     }
 
     private void onOutcome(PendingChange pending, Outcome outcome) {

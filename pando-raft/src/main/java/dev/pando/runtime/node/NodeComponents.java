@@ -1,8 +1,8 @@
 package dev.pando.runtime.node;
 
-import dev.pando.internal.argument.GroupNames;
 import dev.pando.core.Ready;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.append.AcceptedCalls;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.EffectSource;
@@ -217,7 +217,8 @@ public final class NodeComponents {
                 MemberSession.Precheck.of(validator, node.entryLimit()),
                 sessionWiring);
         requests = new LeaderRequestRouter(node, this);
-        boolean isFleetMetadata = GroupNames.METADATA.equals(resources.environment().groupName());
+        boolean isFleetMetadata =
+                GroupNames.METADATA.equals(resources.environment().groupName());
         configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog, voterChecks, isFleetMetadata);
         bootstrap = new ClusterBootstrap(node, registry, configChanges);
         unresponsiveMembers = new UnresponsiveMemberRemover(

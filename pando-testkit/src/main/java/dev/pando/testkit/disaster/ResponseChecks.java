@@ -126,14 +126,25 @@ final class ResponseChecks {
         for (OperatedHost other : site.hosts(OperatedHost::isUp)) {
             long since = oracle.reachesReplicaSince(host, other, successor);
             boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
-            // After a move, only the two hosts with one id have the alarm, but all hosts of both sides serve.
-            boolean isAlarmRaised =
-                    oracle.isInOpenConflict(host) || (oracle.isInOpenConflict(other) && isCopyOfExistingHost(other));
-            if (knowsAddress && hadTime(call, host, since) && !isAlarmRaised) {
+            if (knowsAddress && hadTime(call, host, since) && !isAlarmRaisedBetween(host, other)) {
                 return Optional.of("the host could reach " + other + ", which runs the successor");
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * All hosts of both sides serve during an alarm, but not all of them show it. After a move, only the two hosts with
+     * one id do. After a rebuild, only the hosts that have met the other fleet do.
+     */
+    boolean isAlarmRaisedBetween(OperatedHost host, OperatedHost other) {
+        if (oracle.isInOpenConflict(host)) {
+            return true;
+        }
+        FleetFacts fleet = host.directory.fleet;
+        boolean isShownByOwnFleet = fleet != other.directory.fleet
+                && site.hosts(oracle::isInOpenConflict).stream().anyMatch(peer -> peer.directory.fleet == fleet);
+        return oracle.isInOpenConflict(other) && (isCopyOfExistingHost(other) || isShownByOwnFleet);
     }
 
     private static boolean isCopyOfExistingHost(OperatedHost copy) {

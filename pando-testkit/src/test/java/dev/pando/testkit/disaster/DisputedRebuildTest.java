@@ -39,4 +39,30 @@ final class DisputedRebuildTest {
     private boolean isFenced() {
         return isolated.runtime().status().recovery().isFenced();
     }
+
+    @Test
+    void alarmOfARebuiltFleetCoversAHostThatDoesNotShowIt() {
+        ResponseChecks checks = new ResponseChecks(fleet.site, fleet.oracle);
+        List<OperatedHost> old = List.copyOf(fleet.site.hosts());
+        OperatedHost copy = fleet.copyOf(isolated);
+        OperatedHost added = fleet.site.addHost();
+        for (OperatedHost other : old) {
+            fleet.disconnect(copy, other);
+            fleet.disconnect(added, other);
+        }
+        copy.start();
+        fleet.passSeconds(5);
+        fleet.assertSucceeds(fleet.via(copy).rebuildFleetOutOfReach(copy));
+        added.setJoin(copy);
+        added.start();
+        fleet.passSeconds(10);
+        fleet.oracle.sample();
+        assertThat(checks.isAlarmRaisedBetween(added, isolated)).isFalse();
+
+        old.forEach(other -> fleet.connect(copy, other));
+        fleet.passUntil(() -> copy.hasAlarm() && isolated.hasAlarm());
+
+        assertThat(added.hasAlarm()).isFalse();
+        assertThat(checks.isAlarmRaisedBetween(added, isolated)).isTrue();
+    }
 }

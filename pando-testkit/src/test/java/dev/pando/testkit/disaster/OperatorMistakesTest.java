@@ -3,14 +3,14 @@ package dev.pando.testkit.disaster;
 import static dev.pando.testkit.disaster.ScriptedFleet.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
-import java.util.TreeMap;
-import java.util.Map;
 import dev.pando.Fleet;
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -172,7 +172,9 @@ final class OperatorMistakesTest {
         fleet.assertSucceeds(fleet.via(survivor).rebuildFleet());
         fleet.passSeconds(2);
 
-        assertThat(fleet.list(survivor).groups()).extracting(group -> group.name()).containsExactly(GROUP);
+        assertThat(fleet.list(survivor).groups())
+                .extracting(group -> group.name())
+                .containsExactly(GROUP);
     }
 
     @Test
