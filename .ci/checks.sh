@@ -64,6 +64,12 @@ lint_files() {
   dev/lint/compose
 }
 
+lint_go() {
+  local file=dev/benchmarks/src/main/go/dqlite.go
+  gofmt "$file" | diff "$file" -
+  debian_go vet "$file"
+}
+
 # changed_java COMMIT: prints a regular expression for the names of the Java files that differ from that commit.
 changed_java() {
   local names

@@ -4,6 +4,8 @@
 
 # shellcheck source=dev/lint/conda.sh
 source dev/lint/conda.sh
+# shellcheck source=dev/lint/go.sh
+source dev/lint/go.sh
 
 # has_command PACKAGE COMMAND...: succeeds if one of the commands exists. As root, it installs the Debian package first
 # if none does.
@@ -13,11 +15,16 @@ has_command() {
   if command -v "$@" >/dev/null; then
     return 0
   fi
+  install_packages "$package"
+}
+
+# install_packages PACKAGE...: installs from Debian. Fails unless it runs as root.
+install_packages() {
   [[ $(id -u) == 0 ]] || return 1
   command -v apt-get >/dev/null || return 1
-  echo "Installing $package"
+  echo "Installing $*"
   timeout 120 apt-get -qq update || return 1
-  DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -qq install --no-install-recommends "$package" >/dev/null
+  DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -qq install --no-install-recommends "$@" >/dev/null
 }
 
 # Sets jdk25 to the home of a JDK 25: that in JAVA_HOME_25, an installed one, or one from conda-forge.
@@ -50,6 +57,7 @@ has_namespaces() {
 has_tool() {
   case $1 in
     chromium) has_command chromium chromium chromium-browser google-chrome ;;
+    go-dqlite) dpkg -s "${go_packages[@]}" >/dev/null 2>&1 || install_packages "${go_packages[@]}" ;;
     jdk25) has_jdk25 ;;
     kubernetes) has_kubernetes ;;
     history) [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == false ]] ;;
@@ -66,6 +74,7 @@ has_tool() {
 remedy() {
   case $1 in
     chromium) echo "install Chromium or Chrome" ;;
+    go-dqlite) echo "install Debian's packages ${go_packages[*]}" ;;
     history) echo "use a git clone, and run 'git fetch --unshallow' if it is shallow" ;;
     jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;
     kubernetes) echo "install micromamba" ;;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pando.Host;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.bench.load.Children;
 import dev.pando.recipes.ShardedMap;
 import java.io.BufferedReader;
 import java.io.IOException;

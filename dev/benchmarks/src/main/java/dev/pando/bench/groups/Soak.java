@@ -1,6 +1,7 @@
 package dev.pando.bench.groups;
 
 import dev.pando.PandoClient;
+import dev.pando.bench.load.Children;
 import dev.pando.recipes.ShardedMap;
 import java.io.File;
 import java.io.IOException;

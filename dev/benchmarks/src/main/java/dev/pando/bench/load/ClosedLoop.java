@@ -1,12 +1,17 @@
 package dev.pando.bench.load;
 
+import java.util.Collections;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a number of calls in flight from the calling thread, and returns their rate per second. Stateless. */
+/** Keeps a number of calls in flight, and returns their rate per second. Stateless. */
 public final class ClosedLoop {
     private ClosedLoop() {}
 
@@ -17,6 +22,29 @@ public final class ClosedLoop {
 
     public static double forCalls(int inFlight, long calls, LongFunction<CompletableFuture<?>> call) {
         return run(inFlight, Double.POSITIVE_INFINITY, calls, call);
+    }
+
+    /** Makes blocking calls, with one thread for each call in flight. */
+    public static double onThreads(int inFlight, double seconds, Callable<?> call) throws Exception {
+        long startNanos = System.nanoTime();
+        Callable<Long> caller = () -> {
+            long count = 0;
+            while ((System.nanoTime() - startNanos) / 1e9 < seconds) {
+                call.call();
+                count++;
+            }
+            return count;
+        };
+        ExecutorService threads = Executors.newFixedThreadPool(inFlight);
+        try {
+            long total = 0;
+            for (Future<Long> count : threads.invokeAll(Collections.nCopies(inFlight, caller))) {
+                total += count.get();
+            }
+            return total * 1e9 / (System.nanoTime() - startNanos);
+        } finally {
+            threads.shutdown();
+        }
     }
 
     private static double run(int inFlight, double seconds, long calls, LongFunction<CompletableFuture<?>> call) {

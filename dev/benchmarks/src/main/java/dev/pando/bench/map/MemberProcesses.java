@@ -1,16 +1,11 @@
 package dev.pando.bench.map;
 
+import dev.pando.bench.load.LocalHost;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Three members with a map, each in a process that a launcher starts. Closing them deletes their data. */
 final class MemberProcesses implements AutoCloseable {
@@ -25,18 +20,7 @@ final class MemberProcesses implements AutoCloseable {
     MemberProcesses(String launcher, Path scratch) throws IOException {
         this.launcher = launcher;
         this.directory = Files.createTempDirectory(scratch, "members-");
-        this.addresses = freeAddresses();
-    }
-
-    /** Returns sorted addresses, because the first peer in that order bootstraps the cluster and so leads it. */
-    private static List<String> freeAddresses() throws IOException {
-        Set<String> free = new TreeSet<>();
-        while (free.size() < MEMBERS) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                free.add("127.0.0.1:" + socket.getLocalPort());
-            }
-        }
-        return List.copyOf(free);
+        this.addresses = LocalHost.freeAddresses(MEMBERS); // the first in their order bootstraps the cluster
     }
 
     void start() throws IOException {
@@ -92,10 +76,6 @@ final class MemberProcesses implements AutoCloseable {
     @Override
     public void close() throws IOException {
         kill();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        LocalHost.deleteTree(directory);
     }
 }

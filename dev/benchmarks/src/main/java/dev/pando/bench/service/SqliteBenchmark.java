@@ -1,6 +1,7 @@
 package dev.pando.bench.service;
 
 import dev.pando.Raft;
+import dev.pando.bench.load.ClosedLoop;
 import dev.pando.service.Command;
 import dev.pando.service.Handlers;
 import dev.pando.service.Service;
@@ -12,13 +13,8 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Collections;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Compares the inserts of three members with those of one plain SQLite that syncs each transaction, and then measures a
@@ -108,27 +104,6 @@ public final class SqliteBenchmark {
     }
 
     private static double rateOf(Callable<?> insert, long seconds) throws Exception {
-        return rateOf(insert, CALLERS, seconds);
-    }
-
-    static double rateOf(Callable<?> insert, int callers, long seconds) throws Exception {
-        long startNanos = System.nanoTime();
-        Callable<Long> caller = () -> {
-            long count = 0;
-            for (; System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(seconds); count++) {
-                insert.call();
-            }
-            return count;
-        };
-        ExecutorService threads = Executors.newFixedThreadPool(callers);
-        try {
-            long total = 0;
-            for (Future<Long> count : threads.invokeAll(Collections.nCopies(callers, caller))) {
-                total += count.get();
-            }
-            return total * 1e9 / (System.nanoTime() - startNanos);
-        } finally {
-            threads.shutdown();
-        }
+        return ClosedLoop.onThreads(CALLERS, seconds, insert);
     }
 }

@@ -2,14 +2,13 @@ package dev.pando.bench.service;
 
 import dev.pando.Member;
 import dev.pando.RaftOptions;
+import dev.pando.bench.load.LocalHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Three members in this JVM, on loopback sockets and real files. Closing them deletes their data. */
 final class ThreeMembers implements AutoCloseable {
@@ -36,10 +35,6 @@ final class ThreeMembers implements AutoCloseable {
     @Override
     public void close() throws IOException {
         members.forEach(Member::close);
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        LocalHost.deleteTree(directory);
     }
 }

@@ -1,34 +1,25 @@
 package dev.pando.bench.service;
 
-import static dev.pando.bench.service.SqliteBenchmark.NOTE;
-import static dev.pando.bench.service.SqliteBenchmark.rateOf;
-
 import dev.pando.Raft;
 import dev.pando.bench.service.SqliteBenchmark.Insert;
 import dev.pando.service.Handlers;
 import dev.pando.service.Service;
 import dev.pando.service.ServiceClient;
 import dev.pando.sqlite.Sqlite;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Compares the inserts of a transactional service with those of one whose handlers run on every member, and then shows
- * the heap while callers outpace a slow handler. The argument is a scratch directory; the script {@code transactions}
- * passes it.
+ * Shows the heap while callers outpace the slow handler of a transactional service. The argument is a scratch
+ * directory; the script {@code transactions} passes it.
  */
 public final class TransactionBenchmark {
-    private static final int ROUNDS = Integer.getInteger("rounds", 3);
     private static final int TURN_SECONDS = Integer.getInteger("turn", 4);
-    private static final int WARM_UP_SECONDS = Integer.getInteger("warmUp", 30);
     private static final int HEAP_SAMPLES = Integer.getInteger("heapSamples", 10);
-    private static final int MANY_CALLERS = 64;
     private static final int SLOW_HANDLER_MS = 5;
     private static final int CALLS_PER_MS = 10;
 
@@ -39,10 +30,6 @@ public final class TransactionBenchmark {
 
     public static void main(String[] args) throws Exception {
         Path scratch = Path.of(args[0]);
-        try (ThreeMembers onStore = start(scratch, SERVICE.onStore(DATABASE));
-                ThreeMembers transactional = start(scratch, SERVICE.transactional(DATABASE))) {
-            compare(insertInto(onStore), insertInto(transactional));
-        }
         Handlers<Connection, Connection> slow = SERVICE.transactional(DATABASE)
                 .onCommand(Insert.class, (db, insert) -> {
                     Thread.sleep(SLOW_HANDLER_MS);
@@ -50,40 +37,6 @@ public final class TransactionBenchmark {
                 });
         try (ThreeMembers members = new ThreeMembers(scratch, slow.register(Raft.options()))) {
             overload(SERVICE.of(members.leader()));
-        }
-    }
-
-    private static ThreeMembers start(Path scratch, Handlers<Connection, Connection> handlers) throws IOException {
-        return new ThreeMembers(
-                scratch,
-                handlers.onCommand(Insert.class, SqliteBenchmark::insert).register(Raft.options()));
-    }
-
-    private static Callable<Integer> insertInto(ThreeMembers members) {
-        ServiceClient service = SERVICE.of(members.leader());
-        return () -> service.submit(NOTE);
-    }
-
-    private static void compare(Callable<?> onStore, Callable<?> transactional) throws Exception {
-        for (int second = 0; second < WARM_UP_SECONDS; second++) {
-            int callers = second % 3 == 2 ? 1 : MANY_CALLERS;
-            rateOf(onStore, callers, 1);
-            rateOf(transactional, callers, 1);
-        }
-        System.out.println("Inserts a second on three members.");
-        System.out.println("callers  onStore  transactional  ratio");
-        for (int callers : new int[] {MANY_CALLERS, 1}) {
-            for (int round = 0; round < ROUNDS; round++) {
-                double everywhere = rateOf(onStore, callers, TURN_SECONDS);
-                double onLeader = rateOf(transactional, callers, TURN_SECONDS);
-                System.out.printf(
-                        Locale.ROOT,
-                        "%7d  %,7.0f  %,13.0f  %5.2f%n",
-                        callers,
-                        everywhere,
-                        onLeader,
-                        onLeader / everywhere);
-            }
         }
     }
 

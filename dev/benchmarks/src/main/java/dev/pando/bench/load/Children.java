@@ -1,4 +1,4 @@
-package dev.pando.bench.groups;
+package dev.pando.bench.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,17 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Starts child JVMs with the options of this one, and exchanges lines with them. Stateless. */
-final class Children {
+public final class Children {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private Children() {}
 
-    static Process launch(Class<?> main, String... arguments) throws IOException {
+    public static Process launch(Class<?> main, String... arguments) throws IOException {
         return launch(List.of(), main, arguments);
     }
 
     /** @param flags override the options of this JVM */
-    static Process launch(List<String> flags, Class<?> main, String... arguments) throws IOException {
+    public static Process launch(List<String> flags, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -31,15 +31,15 @@ final class Children {
                 .start();
     }
 
-    static String ask(Process process, String request) throws IOException {
+    public static String ask(Process process, String request) throws IOException {
         process.outputWriter(UTF_8).append(request).append('\n').flush();
         return readLine(process);
     }
 
-    static String readLine(Process process) throws IOException {
+    public static String readLine(Process process) throws IOException {
         String line = process.inputReader(UTF_8).readLine();
         if (line == null) {
-            throw new IOException("The host's process has ended.");
+            throw new IOException("The child process has ended.");
         }
         return line;
     }
