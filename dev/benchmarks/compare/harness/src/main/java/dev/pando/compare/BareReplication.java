@@ -105,6 +105,7 @@ final class BareReplication {
         Histogram latencies = new Histogram(3);
         ByteBuffer acks = ByteBuffer.allocateDirect(SyncedFile.BLOCK);
         long[] sentAt = new long[batches];
+        ThreadTimes threads = new ThreadTimes();
         long sent = 0;
         long committed = 0;
         long now = System.nanoTime();
@@ -127,8 +128,9 @@ final class BareReplication {
                 began = now;
             }
         }
-        return Json.object()
-                .put("batches", batches)
+        ObjectNode figures = Json.object();
+        threads.into(figures, committed * batchEntries);
+        return figures.put("batches", batches)
                 .put("throughput", Json.round(latencies.getTotalCount() * batchEntries * 1e9 / (now - began), 1))
                 .put("p50_us", Latencies.p50(latencies))
                 .put("p99_us", Latencies.p99(latencies));

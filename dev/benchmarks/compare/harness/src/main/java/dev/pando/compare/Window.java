@@ -11,6 +11,7 @@ final class Window {
     private final long device;
     private final long gc = Probe.gcMillis();
     private final long compile = Probe.compileMillis();
+    private final ThreadTimes threads = new ThreadTimes();
     private final long cpu;
     private final long began;
 
@@ -40,6 +41,7 @@ final class Window {
                 .put("gc_ms", Probe.gcMillis() - gc)
                 .put("jit_ms", Probe.compileMillis() - compile)
                 .put("peak_rss_mb", Probe.peakRssMb());
+        threads.into(figures, each);
         if (device >= 0) {
             figures.put("device_bytes_per_entry", Json.round(deviceBytes / each, 1));
         }
