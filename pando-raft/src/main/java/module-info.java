@@ -48,7 +48,8 @@ module dev.pando {
     exports dev.pando.internal.descent to
             dev.pando.testkit;
     exports dev.pando.internal.evolution to
-            dev.pando.testkit;
+            dev.pando.testkit,
+            dev.pando.service;
     exports dev.pando.internal.format to
             dev.pando.testkit;
     exports dev.pando.internal.limit to
@@ -57,6 +58,7 @@ module dev.pando {
     exports dev.pando.internal.loop to
             dev.pando.testkit;
     exports dev.pando.internal.service to
+            dev.pando.sqlite,
             dev.pando.service,
             dev.pando.testkit;
     exports dev.pando.host.mux to

@@ -2,6 +2,8 @@ package dev.pando.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.internal.evolution.EncodedEarly;
+import dev.pando.internal.evolution.EncodedResult;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** What a service's state machine returns for a command or a query. {@link OutcomeJson} encodes it. */
 sealed interface Outcome {
     /** What a handler has returned. */
-    final class Result implements Outcome {
+    final class Result implements Outcome, EncodedEarly {
         /** The declared name of the request. */
         final String name;
 
@@ -25,6 +27,9 @@ sealed interface Outcome {
         /** See {@link Store#schemaChecksum}. Callers do not decode it. */
         final transient int schema;
 
+        /** Set, on the state machine thread, if a request key has needed the encoding. */
+        transient @Nullable EncodedResult encoded;
+
         Result(String name, @Nullable Object value, byte @Nullable [] frozen) {
             this(name, value, frozen, 0);
         }
@@ -34,6 +39,11 @@ sealed interface Outcome {
             this.name = name;
             this.value = value;
             this.frozen = frozen;
+        }
+
+        @Override
+        public @Nullable EncodedResult encoded() {
+            return encoded;
         }
 
         @Override

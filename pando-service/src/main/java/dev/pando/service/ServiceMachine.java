@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
+import dev.pando.internal.evolution.EncodedResult;
+import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
@@ -17,11 +19,13 @@ import java.util.Optional;
 abstract class ServiceMachine<W, V> extends QueryableService<V> {
     private final transient Handlers<W, V> handlers;
     private final transient Service service;
+    private final transient ResultFormat<Outcome> resultFormat;
 
     ServiceMachine(Handlers<W, V> handlers) {
         super(handlers);
         this.handlers = handlers;
         this.service = handlers.service();
+        this.resultFormat = new ResultFormat<>(service.type());
     }
 
     /** See {@link Store#update}. */
@@ -67,8 +71,11 @@ abstract class ServiceMachine<W, V> extends QueryableService<V> {
             return new Outcome.Stored(used.hasOutcome() ? new String(used.outcome, UTF_8) : null);
         }
         Outcome outcome = handle(context, command);
-        byte[] encoded = service.type().results().encode(outcome);
-        keys().add(key.usedAt(context.timeMs(), encoded));
+        EncodedResult encoded = resultFormat.encode(outcome);
+        if (outcome instanceof Outcome.Result result) {
+            result.encoded = encoded;
+        }
+        keys().add(key.usedAt(context.timeMs(), encoded.bytes()));
         return outcome;
     }
 

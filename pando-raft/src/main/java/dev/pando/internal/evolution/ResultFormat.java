@@ -98,6 +98,10 @@ public final class ResultFormat<R> {
 
     /** Any exception comes from the codec. */
     public EncodedResult encode(R result) {
+        EncodedResult known = result instanceof EncodedEarly early ? early.encoded() : null;
+        if (known != null) {
+            return known;
+        }
         return jsonEncoder == null ? new EncodedResult(codec.encode(result)) : jsonEncoder.apply(result);
     }
 

@@ -4,89 +4,77 @@ import dev.pando.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.PriorityQueue;
+import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key table on the heap. All members keep the same keys. The outcomes have no replicated limit, so all tables of a
- * process share a budget for them. Beyond it, a table discards its oldest outcomes, and still recognizes their keys.
+ * A key table on the heap. All members keep the same keys, and recognize a key even after they have discarded its
+ * outcome.
+ *
+ * <p>Keys live long enough for the garbage collector to copy them several times. They are therefore kept in arrays of
+ * primitives, without an object for each.
  */
 public final class HeapKeys implements KeyTable {
-    /** What a table may keep even if other tables have used the budget. */
-    static final int RESERVED_BYTES = 256 << 10;
+    private static final int HEADER_BYTES = 4 * Long.BYTES + Integer.BYTES;
 
-    private final Map<UUID, UsedKey> byId = new HashMap<>();
-    private final PriorityQueue<UsedKey> withOutcome = new PriorityQueue<>(HeapKeys::compareExpiry);
-    private final PriorityQueue<UsedKey> withoutOutcome = new PriorityQueue<>(HeapKeys::compareExpiry);
-
+    private final NavigableMap<Long, KeyBucket> byExpiry = new TreeMap<>();
+    private final OutcomePages outcomes;
     private final KeyBudget budget;
+    private KeyIndex byId = new KeyIndex();
 
-    private long outcomeBytes;
+    /** The size that the budget counts for this table. */
+    private int chargedKeys;
 
     public HeapKeys(KeyBudget budget) {
         this.budget = budget;
-    }
-
-    private static int compareExpiry(UsedKey one, UsedKey other) {
-        if (one.expiryMs != other.expiryMs) {
-            return Long.compare(one.expiryMs, other.expiryMs);
-        }
-        int high = Long.compareUnsigned(one.id.getMostSignificantBits(), other.id.getMostSignificantBits());
-        return high != 0
-                ? high
-                : Long.compareUnsigned(one.id.getLeastSignificantBits(), other.id.getLeastSignificantBits());
+        this.outcomes = new OutcomePages(budget);
     }
 
     @Override
     public @Nullable UsedKey find(UUID id) {
-        return byId.get(id);
+        return byId.find(id, (expiryMs, position) -> load(Objects.requireNonNull(byExpiry.get(expiryMs)), position));
+    }
+
+    private UsedKey load(KeyBucket bucket, int position) {
+        byte[] outcome = outcomes.read(bucket.outcomeAddressAt(position));
+        return new UsedKey(bucket.idAt(position), bucket.fingerprintAt(position), bucket.expiryMs, outcome);
     }
 
     @Override
     public void add(UsedKey key) {
-        budget.tableResized(size(), size() + 1);
-        insert(key);
-        while (budget.freeOutcomeBytes.get() < 0 && outcomeBytes > RESERVED_BYTES) {
-            UsedKey oldest = removeFirst(withOutcome);
-            insert(oldest.withoutOutcome());
-        }
-    }
-
-    private void insert(UsedKey key) {
-        PriorityQueue<UsedKey> queue = key.hasOutcome() ? withOutcome : withoutOutcome;
-        queue.add(key);
-        byId.put(key.id, key);
-        account(key.outcome.length);
-    }
-
-    private UsedKey removeFirst(PriorityQueue<UsedKey> queue) {
-        UsedKey key = queue.remove();
-        byId.remove(key.id);
-        account(-key.outcome.length);
-        return key;
-    }
-
-    private void account(long addedBytes) {
-        outcomeBytes += addedBytes;
-        budget.freeOutcomeBytes.addAndGet(-addedBytes);
+        KeyBucket bucket = byExpiry.computeIfAbsent(key.expiryMs, KeyBucket::new);
+        long outcomeAddress = outcomes.add(key.outcome);
+        int position = bucket.add(key.id, key.fingerprint, outcomeAddress);
+        byId.add(key.id, key.expiryMs, position);
+        updateBudget();
     }
 
     @Override
     public void expire(long nowMs) {
         for (int count = 0; count < MAX_EXPIRED_AT_ONCE && earliestExpiryMs() <= nowMs; count++) {
-            budget.tableResized(size(), size() - 1);
-            removeFirst(queueOfEarliest());
+            removeFirst(byExpiry.firstEntry().getValue());
+        }
+        updateBudget();
+    }
+
+    private void removeFirst(KeyBucket bucket) {
+        int position = bucket.removeFirst();
+        byId.remove(bucket.idAt(position), bucket.expiryMs, position);
+        outcomes.remove(bucket.outcomeAddressAt(position));
+        if (bucket.size() == 0) {
+            byExpiry.remove(bucket.expiryMs);
         }
     }
 
-    private PriorityQueue<UsedKey> queueOfEarliest() {
-        if (withOutcome.isEmpty() || withoutOutcome.isEmpty()) {
-            return withOutcome.isEmpty() ? withoutOutcome : withOutcome;
-        }
-        return compareExpiry(withOutcome.element(), withoutOutcome.element()) < 0 ? withOutcome : withoutOutcome;
+    /** A bucket with a single key takes as much of the heap as the budget allows for two. */
+    private void updateBudget() {
+        int keys = Math.max(size(), 2 * byExpiry.size());
+        budget.tableResized(chargedKeys, keys);
+        chargedKeys = keys;
     }
 
     @Override
@@ -96,27 +84,32 @@ public final class HeapKeys implements KeyTable {
 
     @Override
     public long earliestExpiryMs() {
-        return byId.isEmpty() ? StateMachine.NO_DEADLINE : queueOfEarliest().element().expiryMs;
+        return byExpiry.isEmpty() ? StateMachine.NO_DEADLINE : byExpiry.firstKey();
     }
 
     /** Removes all keys, and returns their share of the budget. */
     public void clear() {
-        budget.tableResized(size(), 0);
-        byId.clear();
-        withOutcome.clear();
-        withoutOutcome.clear();
-        account(-outcomeBytes);
+        byId = new KeyIndex();
+        byExpiry.clear();
+        outcomes.clear();
+        updateBudget();
     }
 
     public void write(DataOutputStream out) throws IOException {
-        out.writeInt(byId.size());
-        for (UsedKey key : byId.values()) {
-            out.writeLong(key.id.getMostSignificantBits());
-            out.writeLong(key.id.getLeastSignificantBits());
-            out.writeLong(key.fingerprint);
-            out.writeLong(key.expiryMs);
-            out.writeInt(key.outcome.length);
-            out.write(key.outcome);
+        out.writeInt(size());
+        byte[] header = new byte[HEADER_BYTES];
+        for (KeyBucket bucket : byExpiry.values()) {
+            for (int number = 0; number < bucket.size(); number++) {
+                UsedKey key = load(bucket, bucket.positionOf(number));
+                ByteBuffer.wrap(header)
+                        .putLong(key.id.getMostSignificantBits())
+                        .putLong(key.id.getLeastSignificantBits())
+                        .putLong(key.fingerprint)
+                        .putLong(key.expiryMs)
+                        .putInt(key.outcome.length);
+                out.write(header);
+                out.write(key.outcome);
+            }
         }
     }
 

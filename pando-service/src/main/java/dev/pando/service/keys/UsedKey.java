@@ -4,8 +4,6 @@ import java.util.UUID;
 
 /** A {@link RequestKey} whose command was applied. Immutable. */
 public final class UsedKey {
-    private static final byte[] NO_OUTCOME = {};
-
     public final UUID id;
     public final long fingerprint;
 
@@ -24,9 +22,5 @@ public final class UsedKey {
 
     public boolean hasOutcome() {
         return outcome.length > 0;
-    }
-
-    UsedKey withoutOutcome() {
-        return new UsedKey(id, fingerprint, expiryMs, NO_OUTCOME);
     }
 }
