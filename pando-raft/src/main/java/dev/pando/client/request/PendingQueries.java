@@ -119,6 +119,16 @@ final class PendingQueries {
         watchdog.close();
     }
 
+    /** A lone read is written at once. Otherwise the connection's own thread batches the queries. */
+    private boolean transmit(Packet.Query query) {
+        if (reads.inFlight > 1 || query.waitMs() > 0) {
+            return connection.send(query);
+        }
+        boolean isTaken = connection.gather(query);
+        connection.flush();
+        return isTaken;
+    }
+
     private boolean hasLongWaits() {
         FailoverConnection.Peer peer = connection.peer();
         return peer != null && peer.level() >= FeatureLevel.LONG_WAITS;
@@ -263,8 +273,11 @@ final class PendingQueries {
                 fail(new NotDoneException("The member at " + peer.address()
                         + " supports only protocol level 1, which has no "
                         + (call.isTyped() ? "separate query types" : "waiting queries") + ". Upgrade all members."));
-            } else if (!connection.send(
-                    new Packet.Query(id, machine.id(), freshness, query, target, call.isTyped(), waitMs))) {
+                return;
+            }
+            boolean isSent =
+                    transmit(new Packet.Query(id, machine.id(), freshness, query, target, call.isTyped(), waitMs));
+            if (!isSent) {
                 retryOrFail(null); // the send queue is full
             } else {
                 isAtMember = true;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Serves client queries against this member's state machines. Runs on the node's event loop. */
@@ -25,6 +26,7 @@ public final class QueryHandler {
     private final MachineRegistry registry;
     private final @Nullable StateMachineRunner machines;
     private final LeaderRequests leaderRequests;
+    private final AtomicLong unansweredQueries = new AtomicLong();
 
     // Looked up by identity, never iterated.
     private final IdentityHashMap<Connection, QueryResponder> responders = new IdentityHashMap<>();
@@ -44,7 +46,7 @@ public final class QueryHandler {
         QueryResponder responder = responders.get(connection);
         if (responder == null) {
             responder = new QueryResponder(
-                    node.loop(), connection, share, node.budgets().waits(), node.group());
+                    node.loop(), connection, share, node.budgets().waits(), node.group(), unansweredQueries);
             responders.put(connection, responder);
         }
         QueryResponder.Slot slot = responder.admit(query);

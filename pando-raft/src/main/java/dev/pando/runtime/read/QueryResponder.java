@@ -61,6 +61,9 @@ final class QueryResponder {
     /** The size of the responses that the connection has not taken yet, counted from when they are built. */
     private final AtomicLong unsentBytes = new AtomicLong();
 
+    /** The number of unanswered queries of all the member's clients, without those that may wait. */
+    private final AtomicLong memberQueries;
+
     private long queryBytes;
 
     /** The size of the queries that may wait. They are counted apart, so that they never crowd out other reads. */
@@ -75,7 +78,14 @@ final class QueryResponder {
 
     private record Deferred(Runnable query, Slot slot) {}
 
-    QueryResponder(EventLoop loop, Connection connection, ClientShare share, BudgetShare waitBudget, long group) {
+    QueryResponder(
+            EventLoop loop,
+            Connection connection,
+            ClientShare share,
+            BudgetShare waitBudget,
+            long group,
+            AtomicLong memberQueries) {
+        this.memberQueries = memberQueries;
         this.waitBudget = waitBudget;
         this.share = share;
         this.loop = loop;
@@ -150,11 +160,18 @@ final class QueryResponder {
         }
     }
 
-    private void proceed() {
-        while (!unsent.isEmpty()
-                && connection.queuedBytes() < HIGH_WATER_BYTES
-                && connection.send(group, unsent.element().packet())) {
+    /** @param writesHere whether this thread writes to the network, instead of waking the connection's thread */
+    private void proceed(boolean writesHere) {
+        while (!unsent.isEmpty() && connection.queuedBytes() < HIGH_WATER_BYTES) {
+            Packet next = unsent.element().packet();
+            boolean isTaken = writesHere ? connection.gather(group, next) : connection.send(group, next);
+            if (!isTaken) {
+                break;
+            }
             release(unsent.remove());
+        }
+        if (writesHere) {
+            connection.flush();
         }
         for (int i = 0; i < RESUME_BATCH && !deferred.isEmpty() && hasResponseCapacity(); i++) {
             deferred.pollFirstEntry().getValue().query().run();
@@ -167,7 +184,7 @@ final class QueryResponder {
             isPollScheduled = true;
             loop.schedule(POLL_NANOS, () -> {
                 isPollScheduled = false;
-                proceed();
+                proceed(/* writesHere= */ false);
             });
         }
     }
@@ -216,6 +233,7 @@ final class QueryResponder {
                 waitBudget.changed(waitBytes, waitBytes + bytes);
                 waitBytes += bytes;
             } else {
+                memberQueries.addAndGet(sign);
                 queryBytes += bytes;
                 share.add(Resource.QUERY_BYTES, bytes);
             }
@@ -256,17 +274,24 @@ final class QueryResponder {
         /** Sends the response, which must not be empty. Called by any thread. */
         void respond(List<Packet> response) {
             response.forEach(packet -> countResponses(size(packet)));
-            loop.execute(() -> {
-                unanswered.remove(request.requestId(), this);
-                for (int i = 0; i < response.size(); i++) {
-                    unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? this : null));
-                }
-                if (isClosed) {
-                    close();
-                } else {
-                    proceed();
-                }
-            });
+            boolean isLone = !mayWait && memberQueries.get() == 1;
+            if (isLone) { // there is nothing to batch the response with, so no other thread is woken
+                loop.executeHere(() -> send(response, /* writesHere= */ true));
+            } else {
+                loop.execute(() -> send(response, /* writesHere= */ false));
+            }
+        }
+
+        private void send(List<Packet> response, boolean writesHere) {
+            unanswered.remove(request.requestId(), this);
+            for (int i = 0; i < response.size(); i++) {
+                unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? this : null));
+            }
+            if (isClosed) {
+                close();
+            } else {
+                proceed(writesHere);
+            }
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,14 +27,21 @@ final class QueryResponderTest {
     private static final Packet LARGE_RESULT = new Packet.QueryReply(1, new byte[Packet.QueryReply.MAX_BYTES]);
 
     private final ManualScheduler scheduler = new ManualScheduler();
+    private final AtomicLong memberQueries = new AtomicLong();
     private final ClientShare share = ClientShares.limited();
     private final SharedBudget waitBudget = new SharedBudget(64 << 10);
 
     /** A channel that takes nothing until it is unblocked. */
     private final class BlockedChannel implements Connection {
-        final QueryResponder responder =
-                new QueryResponder(new VirtualLoop(scheduler), this, share, new BudgetShare(waitBudget), 0);
+        final QueryResponder responder = new QueryResponder(
+                new VirtualLoop(scheduler), this, share, new BudgetShare(waitBudget), 0, memberQueries);
         boolean isBlocked = true;
+        int flushes;
+
+        @Override
+        public void flush() {
+            flushes++;
+        }
 
         @Override
         public boolean send(long group, Packet packet) {
@@ -102,5 +110,21 @@ final class QueryResponderTest {
         runASecond();
 
         assertThat(waitBudget.freeBytes()).isEqualTo(64 << 10);
+    }
+
+    @Test
+    void responseIsWrittenAtOnceOnlyIfTheMemberHasNoOtherQuery() {
+        List<BlockedChannel> channels = List.of(new BlockedChannel(), new BlockedChannel());
+        channels.forEach(channel -> channel.isBlocked = false);
+        List<Slot> slots =
+                channels.stream().map(channel -> channel.responder.admit(QUERY)).toList();
+
+        for (Slot slot : slots) {
+            slot.respond(List.of(new Packet.QueryReply(1, new byte[1])));
+            runASecond();
+        }
+
+        assertThat(channels).extracting(channel -> channel.flushes).containsExactly(0, 1);
+        assertThat(memberQueries).hasValue(0);
     }
 }

@@ -5,6 +5,7 @@ import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.call.QueryCancellation;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.service.QueryThreads;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.instance.MachineUse;
@@ -30,8 +31,6 @@ final class ConcurrentReads {
     /** Each open read keeps an old version of the state. Further reads wait before they begin. */
     private static final int MAX_OPEN = 256;
 
-    private static final int MAX_WORKERS = 8;
-
     /**
      * How long a read may continue after its caller has gone. An interrupt closes any channel that the read is using,
      * so it is better to let a short read finish.
@@ -47,12 +46,19 @@ final class ConcurrentReads {
     /** The retries of the reads that could not begin, because too many were open. */
     private final Set<Runnable> postponed = new LinkedHashSet<>();
 
-    private int openCount;
-    private int workerCount;
+    /** Whether a read may be postponed. Read by the workers. */
+    private volatile boolean hasPostponed;
 
-    // Both guarded by this.
+    private int openCount;
+
+    // Guarded by this.
     private final ArrayDeque<OpenRead> queued = new ArrayDeque<>();
     private final ArrayDeque<Worker> idleWorkers = new ArrayDeque<>();
+
+    private int workerCount;
+
+    /** Whether a worker has been woken, and has yet to look at the queue. */
+    private boolean isWorkerWaking;
 
     private record Worker(EventLoop loop, CallTracker calls) {}
 
@@ -75,6 +81,7 @@ final class ConcurrentReads {
     /** Runs a task once a read has ended, unless the caller gives up first. */
     void postpone(Runnable retry, CompletableFuture<?> result) {
         postponed.add(retry);
+        hasPostponed = true;
         result.whenComplete((value, failure) -> loops.machines.execute(() -> postponed.remove(retry)));
     }
 
@@ -167,9 +174,16 @@ final class ConcurrentReads {
             }
         }
 
+        /**
+         * Wakes the state machine loop only if that waits for the end. The check comes last: a loop that begins to wait
+         * after it is awake, and finds the task.
+         */
         private void end(CallTracker calls) {
             close(calls);
-            loops.machines.execute(() -> ended(use));
+            loops.machines.gather(0, () -> ended(use));
+            if (hasPostponed || use.isCancelled()) {
+                loops.machines.execute(() -> {});
+            }
         }
 
         private void close(CallTracker calls) {
@@ -185,32 +199,51 @@ final class ConcurrentReads {
         return queued.remove(task);
     }
 
-    private synchronized void submit(OpenRead task) {
-        queued.add(task);
-        if (idleWorkers.isEmpty() && workerCount < MAX_WORKERS) {
-            idleWorkers.push(new Worker(loops.newQueryLoop(), loops.newQueryTracker()));
-            workerCount++;
+    private void submit(OpenRead task) {
+        synchronized (this) {
+            queued.add(task);
+            if (idleWorkers.size() < queued.size() && workerCount < QueryThreads.MAX_WORKERS) {
+                idleWorkers.add(new Worker(loops.newQueryLoop(), loops.newQueryTracker()));
+                workerCount++;
+            }
         }
-        Worker worker = idleWorkers.poll();
-        if (worker != null) {
-            worker.loop.execute(() -> work(worker));
+        wakeWorker();
+    }
+
+    /**
+     * Wakes one worker at a time, because a worker finishes several short reads while another wakes up. Each wakes the
+     * next before it runs a read, so no read waits behind a long one while a worker is idle. Called by any thread.
+     */
+    private void wakeWorker() {
+        Worker worker;
+        synchronized (this) {
+            if (isWorkerWaking || queued.isEmpty() || idleWorkers.isEmpty()) {
+                return;
+            }
+            isWorkerWaking = true;
+            worker = idleWorkers.pop();
         }
+        worker.loop.execute(() -> work(worker, /* wasIdle= */ true));
     }
 
     /**
      * Runs the next read on a worker's loop. Each read is a task of its own, so that the groups of a host take turns on
      * the threads that they share.
      */
-    private void work(Worker worker) {
+    private void work(Worker worker, boolean wasIdle) {
         OpenRead task;
         synchronized (this) {
+            if (wasIdle) {
+                isWorkerWaking = false;
+            }
             task = queued.poll();
             if (task == null) {
                 idleWorkers.push(worker);
                 return;
             }
         }
-        worker.loop.execute(() -> work(worker));
+        wakeWorker();
+        worker.loop.execute(() -> work(worker, /* wasIdle= */ false));
         task.run(worker.calls);
     }
 
@@ -221,6 +254,7 @@ final class ConcurrentReads {
             postponed.remove(next);
             next.run();
         }
+        hasPostponed = !postponed.isEmpty();
         lifecycle.finish(use);
     }
 }
