@@ -42,6 +42,9 @@ final class Checkpoints {
     /** The largest size of the database since its file was last shrunk. */
     private long peakPages;
 
+    /** Whether a commit has freed pages since {@link #shrinkFile} last had nothing left to do. */
+    private boolean hasFreedPages;
+
     Checkpoints(Links links, Path file, Link writer) {
         this.links = links;
         this.file = file;
@@ -141,14 +144,25 @@ final class Checkpoints {
         }
     }
 
+    /** Notes whether a commit will free pages. That is much cheaper than counting the pages after each commit. */
+    void beforeCommit() {
+        if (writer.count("PRAGMA freelist_count") > 0) {
+            hasFreedPages = true;
+            peakPages = Math.max(peakPages, writer.count("PRAGMA page_count"));
+        }
+    }
+
     /**
      * Returns the pages that {@code auto_vacuum} has freed to the file system, which SQLite does only when it moves its
      * log. If a query is in the way, the next call tries again.
      */
     void shrinkFile() {
+        if (!hasFreedPages || isCopying) {
+            return;
+        }
         long pages = writer.count("PRAGMA page_count");
-        peakPages = Math.max(peakPages, pages);
-        if (isCopying || peakPages - pages < PAGES_WORTH_SHRINKING) {
+        if (peakPages - pages < PAGES_WORTH_SHRINKING) {
+            hasFreedPages = false;
             return;
         }
         writer.set("busy_timeout = 0");

@@ -1,6 +1,7 @@
 package dev.pando.sqlite;
 
 import dev.pando.MachineContext;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import java.nio.file.Path;
 import java.util.NavigableMap;
 
@@ -21,8 +22,13 @@ final class Database implements AutoCloseable {
         writer = new Writer(links, file);
         migrations = new Migrations(writer, steps);
         records = new RecordTable(writer.link, () -> writer.link.run("BEGIN"));
-        readers = new Readers(links, file);
+        readers = new Readers(links, file, writer.link, Database::asChecked);
         checkpoints = new Checkpoints(links, file, writer.link);
+    }
+
+    /** A {@link Session} has already checked the SQL, and needs no classification. */
+    private static ParsedSql asChecked(String sql) {
+        return ParsedSql.of(ParsedSql.Kind.SELECT, sql, "");
     }
 
     @Override

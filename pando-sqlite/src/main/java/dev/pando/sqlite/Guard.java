@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ final class Guard implements InvocationHandler {
     /** The driver's statement that has produced this result set; null for other targets. */
     private @Nullable CoreStatement source;
 
+    /** Null unless the target is a pooled statement, or a result of one. */
+    private @Nullable BorrowedStatement borrowed;
+
     private Guard(Object target, Session session, @Nullable Object parent) {
         this.target = target;
         this.session = session;
@@ -66,12 +70,13 @@ final class Guard implements InvocationHandler {
             case "getConnection" -> parent;
             case "getStatement" -> parent instanceof Statement ? parent : null;
             case "isReadOnly" -> session.isReadOnly();
-            case "isClosed" -> session.isEnded() || (Boolean) method.invoke(target);
+            case "isClosed" -> session.isEnded() || (Boolean) method.invoke(receiverOf(method));
             case "close" -> close(method);
             case "setReadOnly", "setTransactionIsolation" -> null; // hints that libraries give
             case "getAutoCommit" -> session.isAutoCommit();
             case "setAutoCommit", "commit", "rollback", "abort", "setSavepoint", "releaseSavepoint" ->
                 control(method, arguments);
+            case "prepareStatement" -> prepare(proxy, method, arguments);
             default -> forward(proxy, method, arguments);
         };
     }
@@ -127,8 +132,35 @@ final class Guard implements InvocationHandler {
         if (target instanceof CoreStatement statement) {
             session.transaction.returning.remove(statement);
         }
+        if (borrowed != null && target instanceof Statement) {
+            session.closed(borrowed);
+            borrowed.close();
+            return null;
+        }
         session.closed(target);
         return call(close, new Object[0], List.of());
+    }
+
+    private @Nullable Object prepare(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (!session.lendsStatements() || !hasDefaultCursor(arguments)) {
+            return forward(proxy, method, arguments);
+        }
+        session.requireUsable();
+        List<HandlerSql> sql = checkSql(method, arguments);
+        BorrowedStatement pooled = session.borrow((String) arguments[0], sql);
+        Guard guard = new Guard(pooled.statement, session, proxy);
+        guard.prepared = sql;
+        guard.borrowed = pooled;
+        return guard.newProxy(PreparedStatement.class);
+    }
+
+    private static boolean hasDefaultCursor(Object[] arguments) {
+        List<Object> options = Arrays.asList(arguments).subList(1, arguments.length);
+        return options.isEmpty() || options.equals(List.of(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_READ_ONLY));
+    }
+
+    private Object receiverOf(Method method) throws SQLException {
+        return borrowed == null ? target : borrowed.receiverOf(method, target);
     }
 
     private @Nullable Object forward(Object proxy, Method method, Object[] arguments) throws Throwable {
@@ -150,6 +182,7 @@ final class Guard implements InvocationHandler {
             session.opened(resource);
         }
         Guard guard = new Guard(result, session, proxy);
+        guard.borrowed = borrowed;
         if (result instanceof PreparedStatement) {
             guard.prepared = sql;
         } else if (target instanceof CoreStatement statement
@@ -223,7 +256,7 @@ final class Guard implements InvocationHandler {
 
     private @Nullable Object call(Method method, Object[] arguments, List<HandlerSql> compiled) throws Throwable {
         try {
-            return method.invoke(target, arguments);
+            return method.invoke(receiverOf(method), arguments);
         } catch (InvocationTargetException e) {
             Throwable thrown = e.getTargetException();
             throw thrown instanceof SQLException error ? session.failed(error, compiled) : thrown;

@@ -102,7 +102,7 @@ final class Link implements AutoCloseable {
         }
     }
 
-    /** Closes a statement or a result set. */
+    /** Closes a statement, a result set or a connection. */
     static void closeQuietly(AutoCloseable resource) {
         try {
             resource.close();

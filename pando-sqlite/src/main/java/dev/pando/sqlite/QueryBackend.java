@@ -3,7 +3,6 @@ package dev.pando.sqlite;
 import dev.pando.service.store.EffectStore;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Connections;
-import dev.pando.sqlite.internal.jdbc.StatementPool;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -18,13 +17,8 @@ class QueryBackend implements Backend {
     }
 
     /** Runs a query on a read-only connection. */
-    static <T> T run(Link link, EffectStore.Lookup<Connection, T> query) throws Exception {
-        StatementPool pool = new StatementPool(link.connection, SqlClassifier::classify);
-        try {
-            return HandlerScope.run(new Connections(new QueryBackend(link), pool), query);
-        } finally {
-            pool.clear();
-        }
+    static <T> T run(Reader reader, EffectStore.Lookup<Connection, T> query) throws Exception {
+        return HandlerScope.run(new Connections(new QueryBackend(reader.link), reader.statements), query);
     }
 
     @Override

@@ -2,76 +2,184 @@ package dev.pando.sqlite;
 
 import dev.pando.Cancellation;
 import dev.pando.ConcurrentQueryable;
+import dev.pando.internal.service.QueryThreads;
 import dev.pando.service.Store;
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.RowPage;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Deque;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteCommitListener;
 
-/** Runs queries on read-only connections, which SQLite's write-ahead log isolates from later commands. Thread-safe. */
+/**
+ * Runs queries on read-only connections, which SQLite's write-ahead log isolates from later commands.
+ *
+ * <p>Hundreds of queries may have begun, but only a few threads run them. All queries that begin between two commits
+ * therefore share one {@link Version}, which needs only a connection for each thread. Called on the state machine
+ * thread; any thread may run and close the reads.
+ */
 final class Readers {
     private static final int MAX_IDLE = 32;
 
+    /** The state machine thread runs waiting queries, and must never wait for a worker's connection. */
+    static final int MAX_PER_VERSION = QueryThreads.MAX_WORKERS + 1;
+
     private final Links links;
     private final Path file;
-    private final Deque<Link> idle = new LinkedBlockingDeque<>(MAX_IDLE);
+    private final Function<String, ParsedSql> parser;
+    private final Deque<Reader> idle = new LinkedBlockingDeque<>(MAX_IDLE);
 
-    Readers(Links links, Path file) {
+    /** Null if no query has begun since the last commit. */
+    private @Nullable Version current;
+
+    /** @param writer the only connection that changes the file */
+    Readers(Links links, Path file, Link writer, Function<String, ParsedSql> parser) {
         this.links = links;
         this.file = file;
+        this.parser = parser;
+        writer.connection.addCommitListener(new SQLiteCommitListener() {
+            @Override
+            public void onCommit() {
+                endVersion();
+            }
+
+            @Override
+            public void onRollback() {}
+        });
     }
 
-    <T> ConcurrentQueryable.Read<T> begin(Store.Work<Connection, T> work) {
-        return beginOnLink(
-                link -> new Session(link, SqlRules.QUERY, Edition.CURRENT, /* restart= */ () -> {}).run(work));
-    }
-
-    <T> ConcurrentQueryable.Read<T> beginOnLink(Store.Work<Link, T> work) {
-        Link pooled = idle.pollFirst();
-        Link link = pooled == null ? links.openForReading(file) : pooled;
-        return pinned(link, work, () -> release(link));
-    }
-
-    private static <T> ConcurrentQueryable.Read<T> pinned(Link link, Store.Work<Link, T> work, Runnable release) {
-        try {
-            link.pin();
-        } catch (RuntimeException e) {
-            link.close();
-            throw e;
+    <T> ConcurrentQueryable.Read<T> begin(Store.Work<Reader, T> work) {
+        if (current == null) {
+            current = new Version();
         }
-        return new ConcurrentQueryable.Read<>() {
-            @Override
-            public T run() throws Exception {
-                Cancellation.current().onCancel(link.connection.getDatabase()::interrupt);
-                return work.run(link);
-            }
-
-            @Override
-            public void close() {
-                release.run();
-            }
-        };
+        Version version = current;
+        version.addRead();
+        return new PinnedRead<>(work, version.free, version::release);
     }
 
     /** Uses a connection of its own, because it lowers that connection's limits. */
     ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
-        Link link = links.openForReading(file);
-        return pinned(link, own -> new SqlBrowser(own).browse(request), link::close);
+        Reader own = pinned(open());
+        BlockingDeque<Reader> only = new LinkedBlockingDeque<>();
+        only.add(own);
+        return new PinnedRead<>(reader -> new SqlBrowser(reader.link).browse(request), only, own.link::close);
     }
 
-    private void release(Link link) {
-        boolean isKept;
+    /** Gives later queries a new version, and stops holding the write-ahead log once the earlier ones have ended. */
+    void endVersion() {
+        Version ended = current;
+        current = null;
+        if (ended != null) {
+            ended.release();
+        }
+    }
+
+    private Reader open() {
+        return new Reader(links.openForReading(file), parser);
+    }
+
+    private static Reader pinned(Reader reader) {
         try {
-            link.execute("ROLLBACK");
-            isKept = idle.offerFirst(link);
-        } catch (SQLException e) {
-            isKept = false; // closing also ends the transaction
+            reader.pin();
+            return reader;
+        } catch (RuntimeException e) {
+            reader.link.close();
+            throw e;
+        }
+    }
+
+    private void keepOrClose(Reader reader) {
+        boolean isKept = reader.unpin();
+        if (isKept) {
+            isKept = idle.offerFirst(reader);
         }
         if (!isKept) {
-            link.close();
+            Link.closeQuietly(reader.link); // closing also ends the transaction
+        }
+    }
+
+    /** The connections that are pinned to the state after one commit. */
+    private final class Version {
+        /** Those that run no query at the moment. */
+        final BlockingDeque<Reader> free = new LinkedBlockingDeque<>();
+
+        /** The open reads, plus one while this version is current. */
+        private final AtomicInteger holders = new AtomicInteger(1);
+
+        private int readerCount;
+
+        void addRead() {
+            int readsWithNewOne = holders.get();
+            if (readerCount < Math.min(readsWithNewOne, MAX_PER_VERSION)) {
+                Reader pooled = idle.pollFirst();
+                free.addLast(pinned(pooled == null ? open() : pooled));
+                readerCount++;
+            }
+            holders.incrementAndGet();
+        }
+
+        /** Called by any thread. */
+        void release() {
+            int remaining = holders.decrementAndGet();
+            if (remaining == 0) {
+                free.forEach(Readers.this::keepOrClose);
+            }
+        }
+    }
+
+    /** A read that borrows one of its version's connections while it runs. */
+    private static final class PinnedRead<T> implements ConcurrentQueryable.Read<T> {
+        private final Store.Work<Reader, T> work;
+        private final BlockingDeque<Reader> free;
+        private final Runnable onClose;
+        private final AtomicBoolean isClosed = new AtomicBoolean();
+
+        /** Null unless the query is running, so that a late cancellation hits no other query. Guarded by this. */
+        private @Nullable Reader borrowed;
+
+        PinnedRead(Store.Work<Reader, T> work, BlockingDeque<Reader> free, Runnable onClose) {
+            this.work = work;
+            this.free = free;
+            this.onClose = onClose;
+        }
+
+        @Override
+        public T run() throws Exception {
+            Reader reader = free.takeFirst();
+            try {
+                reader.pin(); // if an earlier query's I/O error has ended the transaction, this one sees a later commit
+                setBorrowed(reader);
+                Cancellation.current().onCancel(this::interrupt);
+                return work.run(reader);
+            } finally {
+                setBorrowed(null);
+                free.addFirst(reader);
+            }
+        }
+
+        private synchronized void setBorrowed(@Nullable Reader reader) {
+            borrowed = reader;
+        }
+
+        private synchronized void interrupt() throws SQLException {
+            if (borrowed != null) {
+                borrowed.link.connection.getDatabase().interrupt();
+            }
+        }
+
+        @Override
+        public void close() {
+            boolean wasClosed = isClosed.getAndSet(true);
+            if (!wasClosed) {
+                onClose.run();
+            }
         }
     }
 }

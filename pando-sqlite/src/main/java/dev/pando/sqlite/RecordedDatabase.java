@@ -47,7 +47,7 @@ final class RecordedDatabase implements AutoCloseable {
         link = engine.link;
         batch = new EvaluationBatch(engine);
         readerLinks = new Links(context);
-        readers = new Readers(readerLinks, file);
+        readers = new Readers(readerLinks, file, link, SqlClassifier::classify);
         checkpoints = new Checkpoints(readerLinks, file, link);
         records = new RecordTable(link, this::beginApplying);
     }
@@ -115,6 +115,7 @@ final class RecordedDatabase implements AutoCloseable {
     void endBatch() {
         requireNoEvaluation();
         commitApplied();
+        readers.endVersion();
         checkpoints.limitWriteAheadLog();
         checkpoints.shrinkFile();
     }
@@ -128,6 +129,7 @@ final class RecordedDatabase implements AutoCloseable {
 
     private void commitApplied() {
         if (!batch.isOpen() && engine.isInTransaction()) {
+            checkpoints.beforeCommit();
             engine.commit();
         }
     }
@@ -139,7 +141,7 @@ final class RecordedDatabase implements AutoCloseable {
     }
 
     <T> ConcurrentQueryable.Read<T> beginRead(EffectStore.Lookup<Connection, T> query) {
-        return readers.beginOnLink(reader -> QueryBackend.run(reader, query));
+        return readers.begin(reader -> QueryBackend.run(reader, query));
     }
 
     ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {

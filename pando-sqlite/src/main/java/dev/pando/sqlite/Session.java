@@ -2,6 +2,7 @@ package dev.pando.sqlite;
 
 import dev.pando.CommandRejectedException;
 import dev.pando.service.Store;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -53,6 +54,9 @@ final class Session {
     /** Why the command is rejected even if the handler returns; null if it is not. */
     private @Nullable String rejection;
 
+    /** Keeps statements prepared for later queries; null in a command. */
+    private @Nullable StatementPool pool;
+
     private boolean isRolledBack;
     private boolean mayHaveChangedSchema;
     private volatile boolean isEnded;
@@ -68,6 +72,18 @@ final class Session {
         this.transaction = new NestedTransaction(link, restart);
         this.link = link;
         this.rules = rules;
+    }
+
+    /** Runs a query. Later queries share its transaction, so a savepoint encloses any that the query leaves behind. */
+    static <T> T runQuery(Reader reader, Store.Work<Connection, T> work) throws Exception {
+        Session session = new Session(reader.link, SqlRules.QUERY, Edition.CURRENT, /* restart= */ () -> {});
+        session.pool = reader.statements;
+        reader.link.run("SAVEPOINT pando_query");
+        try {
+            return session.run(work);
+        } finally {
+            Link.closeQuietly(() -> reader.link.execute("RELEASE pando_query"));
+        }
     }
 
     <T> T run(Store.Work<Connection, T> work) throws Exception {
@@ -147,6 +163,21 @@ final class Session {
             migrationSql.add(sql);
         }
         return sql.text();
+    }
+
+    boolean lendsStatements() {
+        return pool != null;
+    }
+
+    /** @param checked what {@link #check} has returned for the SQL */
+    BorrowedStatement borrow(String checked, List<HandlerSql> sql) throws SQLException {
+        try {
+            BorrowedStatement borrowed = new BorrowedStatement(Objects.requireNonNull(pool), checked);
+            opened(borrowed);
+            return borrowed;
+        } catch (SQLException e) {
+            throw failed(e, sql);
+        }
     }
 
     /** Called before the driver runs checked SQL. */

@@ -134,7 +134,7 @@ final class SqliteStore implements Store<Connection, Connection>, Browsable {
 
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Work<Connection, T> work) {
-        return readable().readers.begin(work);
+        return readable().readers.begin(reader -> Session.runQuery(reader, work));
     }
 
     @Override
@@ -165,6 +165,7 @@ final class SqliteStore implements Store<Connection, Connection>, Browsable {
 
     @Override
     public void endBatch() {
+        database.readers.endVersion();
         database.checkpoints.limitWriteAheadLog();
     }
 

@@ -53,6 +53,12 @@ public final class StatementPool {
         }
     }
 
+    /** Takes a statement back, and closes it. */
+    public void discard(Compiled statement) {
+        statement.isOutdated = true;
+        release(statement);
+    }
+
     /** Takes back what a handler has left open. An open result would make a later {@code DROP TABLE} fail. */
     void releaseAll() {
         List.copyOf(lent).forEach(this::release);

@@ -1,0 +1,63 @@
+package dev.pando.sqlite;
+
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import java.sql.SQLException;
+import java.util.function.Function;
+import org.sqlite.SQLiteCommitListener;
+
+/** A read-only connection, with the statements that queries have prepared on it. One thread uses it at a time. */
+final class Reader implements SQLiteCommitListener {
+    final Link link;
+    final StatementPool statements;
+
+    /** The schema that the statements were compiled for. */
+    private long schemaVersion = Long.MIN_VALUE;
+
+    private boolean isPinned;
+
+    Reader(Link link, Function<String, ParsedSql> parser) {
+        this.link = link;
+        this.statements = new StatementPool(link.connection, parser);
+        link.connection.addCommitListener(this);
+    }
+
+    /** Begins a transaction that keeps seeing the current state, unless one is open. */
+    void pin() {
+        if (isPinned) {
+            return;
+        }
+        try {
+            link.pin();
+            long found = link.count("PRAGMA schema_version");
+            if (found != schemaVersion) {
+                statements.clear(); // the driver keeps a statement's number of columns
+                schemaVersion = found;
+            }
+            isPinned = true;
+        } catch (RuntimeException e) {
+            unpin();
+            throw e;
+        }
+    }
+
+    /** Ends the transaction. Returns false if that has failed. */
+    boolean unpin() {
+        isPinned = false;
+        try {
+            link.execute("ROLLBACK");
+            return true;
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void onCommit() {}
+
+    /** SQLite also rolls back by itself, for example if a query finds no disk space for its sort. */
+    @Override
+    public void onRollback() {
+        isPinned = false;
+    }
+}
