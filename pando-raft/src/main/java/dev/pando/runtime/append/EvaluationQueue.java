@@ -136,6 +136,9 @@ final class EvaluationQueue {
         if (batch != null && isEvaluated) {
             appendResults(batch);
         }
+        if (node.appliedIndex() >= lastEffectIndex) {
+            returning.batchCommitted();
+        }
         if (batch == null && (!lines.isEmpty() || dueMs() <= node.core().replicatedTimeMs())) {
             startBatch();
         }
@@ -234,7 +237,9 @@ final class EvaluationQueue {
         evaluated.dueMs.forEach((machine, dueMs) ->
                 machines.evaluated(machine, Objects.requireNonNull(evaluated.machines.get(machine)), dueMs));
         isEvaluated = true;
-        returning.batchAppended(evaluated.results.size());
+        int commands = evaluated.commands.size();
+        boolean wasFull = commands >= MAX_BATCH_COMMANDS || evaluated.results.size() < commands;
+        returning.batchAppended(wasFull ? 0 : commands); // after a full batch, the next has no capacity for its callers
         advance();
     }
 

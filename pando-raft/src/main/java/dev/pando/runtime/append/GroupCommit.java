@@ -26,9 +26,6 @@ final class GroupCommit {
     /** With more, a write's time depends on its size, and it is faster to overlap several writes. */
     private static final long MAX_HELD_BYTES = 128 << 10;
 
-    /** The leader still tries once in 2^9 commits. */
-    private static final int MAX_BACKOFF_EXPONENT = 9;
-
     private enum State {
         NOT_HOLDING,
         AWAITING_COMMIT,
@@ -52,8 +49,7 @@ final class GroupCommit {
     /** The value of {@link #absentCallers} when the wait for them began. */
     private long awaitedCallers;
 
-    private int backoffExponent;
-    private int commitsToSkip;
+    private final WaitBackoff backoff = new WaitBackoff();
 
     GroupCommit(EventLoop loop, LongSupplier latestSyncNanos) {
         this.loop = loop;
@@ -84,8 +80,8 @@ final class GroupCommit {
     void committed(int callers, long inFlight) {
         long highestNanos = Math.min(MAX_SYNC_NANOS, Math.max(MIN_SYNC_NANOS / 2, syncNanos + syncNanos / 4));
         syncNanos = Math.min(latestSyncNanos.getAsLong(), highestNanos);
-        if (commitsToSkip > 0) {
-            commitsToSkip--;
+        boolean isSkipped = backoff.skipsNext();
+        if (isSkipped) {
             return;
         }
         absentCallers += callers;
@@ -125,15 +121,13 @@ final class GroupCommit {
     }
 
     private void proposeBatch() {
-        backoffExponent = Math.max(0, backoffExponent - 1);
+        backoff.succeeded();
         flush();
         awaitCommit();
     }
 
-    /** A failure outweighs a success, because independent callers sometimes arrive in time by chance. */
     private void backOff() {
-        commitsToSkip = (1 << backoffExponent) - 1;
-        backoffExponent = Math.min(MAX_BACKOFF_EXPONENT, backoffExponent + 3);
+        backoff.failed();
         flush();
     }
 

@@ -4,26 +4,33 @@ import dev.pando.internal.loop.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the callers of a large batch join the next one. Many callers submit again as soon as their last command completes.
+ * Lets the callers of one batch join the next one. Many callers submit again as soon as their last command completes.
  * They would otherwise just miss that batch, so that they stay split in two groups, each with a commit of its own.
  *
- * <p>The wait is shorter than the evaluation of the previous batch, so it costs little if the callers do not return.
- * Runs on the node's loop.
+ * <p>A caller that misses a batch loses one commit, so the wait for it is shorter than the last commit, or than the
+ * evaluation of a large batch. If the callers do not return in time, the leader waits less and less often. Runs on the
+ * node's loop.
  */
 final class ReturningCallers {
-    /** The callers of a smaller batch are not worth a timer. */
-    private static final int MIN_CALLERS = 32;
-
     private static final long WAIT_PER_CALLER_NANOS = 8_000;
-    private static final long MAX_WAIT_NANOS = 2_000_000;
+
+    /** A shorter wait is not worth a timer. */
+    private static final long MIN_WAIT_NANOS = 250_000;
+
+    private static final long MAX_WAIT_NANOS = 10_000_000;
 
     private final EventLoop loop;
+    private final WaitBackoff backoff = new WaitBackoff();
 
     /** The size of the last batch. */
     private int callers;
 
-    /** How many of those have not been followed by another command. */
+    /** How many of those have not been followed by another command since the commit. */
     private int absentCallers;
+
+    private boolean isCommitting;
+    private long appendedNanos;
+    private long committedNanos;
 
     /** Null unless a batch is waiting. */
     private @Nullable Runnable waiting;
@@ -36,7 +43,19 @@ final class ReturningCallers {
 
     void batchAppended(int commands) {
         callers = commands;
-        absentCallers = commands;
+        absentCallers = 0;
+        isCommitting = true;
+        appendedNanos = loop.nanoTime();
+    }
+
+    /** Notes that the last batch is committed. Further calls for the same batch have no effect. */
+    void batchCommitted() {
+        if (isCommitting) {
+            isCommitting = false;
+            committedNanos = loop.nanoTime();
+            boolean isSkipped = backoff.skipsNext();
+            absentCallers = isSkipped ? 0 : callers;
+        }
     }
 
     void arrived(int commands) {
@@ -48,25 +67,33 @@ final class ReturningCallers {
 
     /** Runs a task once the callers have returned, or are late. */
     void await(Runnable task) {
-        if (callers < MIN_CALLERS || absentCallers == 0) {
+        long waitNanos = Math.max(callers * WAIT_PER_CALLER_NANOS, (committedNanos - appendedNanos) * 3 / 4);
+        if (absentCallers == 0 || waitNanos < MIN_WAIT_NANOS || loop.nanoTime() - committedNanos > MAX_WAIT_NANOS) {
             task.run();
             return;
         }
         waiting = task;
-        timeout = loop.schedule(Math.min(MAX_WAIT_NANOS, callers * WAIT_PER_CALLER_NANOS), this::endWait);
+        timeout = loop.schedule(Math.min(MAX_WAIT_NANOS, waitNanos), this::endWait);
     }
 
     private void endWait() {
         Runnable task = waiting;
-        if (task != null) {
-            clear();
-            task.run();
+        if (task == null) {
+            return;
         }
+        if (absentCallers <= callers / 4) {
+            backoff.succeeded();
+        } else {
+            backoff.failed();
+        }
+        clear();
+        task.run();
     }
 
     void clear() {
         timeout.cancel();
         waiting = null;
         callers = 0;
+        absentCallers = 0;
     }
 }

@@ -16,7 +16,17 @@ final class ReturningCallersTest {
     private final List<Long> begun = new ArrayList<>();
 
     private void awaitAfterBatchOf(int commands) {
+        commit(commands, /* micros= */ 0);
+        await();
+    }
+
+    private void commit(int commands, long micros) {
         returning.batchAppended(commands);
+        advance(micros);
+        returning.batchCommitted();
+    }
+
+    private void await() {
         returning.await(() -> begun.add((loop.nanoTime() - startNanos) / 1_000));
     }
 
@@ -25,7 +35,7 @@ final class ReturningCallersTest {
     }
 
     @Test
-    void batchAfterASmallOneDoesNotWait() {
+    void batchAfterASmallAndFastOneDoesNotWait() {
         awaitAfterBatchOf(31);
 
         assertThat(begun).containsExactly(0L);
@@ -44,13 +54,13 @@ final class ReturningCallersTest {
     }
 
     @Test
-    void waitForAbsentCallersGrowsWithTheirNumberUpToTwoMilliseconds() {
+    void waitForAbsentCallersGrowsWithTheirNumber() {
         awaitAfterBatchOf(100);
         advance(10_000);
         awaitAfterBatchOf(1_000);
         advance(10_000);
 
-        assertThat(begun).containsExactly(800L, 12_000L);
+        assertThat(begun).containsExactly(800L, 18_000L);
     }
 
     @Test
@@ -61,5 +71,47 @@ final class ReturningCallersTest {
         advance(10_000);
 
         assertThat(begun).isEmpty();
+    }
+
+    @Test
+    void waitIsShorterThanTheLastCommitAndAtMostTenMilliseconds() {
+        commit(2, 4_000);
+        await();
+        advance(6_000);
+        commit(2, 100_000);
+        await();
+        advance(100_000);
+        assertThat(begun).containsExactly(7_000L, 120_000L);
+    }
+
+    @Test
+    void commandsThatArriveDuringTheCommitAreOfOtherCallers() {
+        returning.batchAppended(8);
+        returning.arrived(8);
+        advance(4_000);
+        returning.batchCommitted();
+        await();
+        advance(500);
+        returning.arrived(8);
+        assertThat(begun).containsExactly(4_500L);
+    }
+
+    @Test
+    void commandLongAfterTheLastCommitDoesNotWait() {
+        commit(8, 4_000);
+        advance(11_000);
+        returning.arrived(1);
+        await();
+        assertThat(begun).containsExactly(15_000L);
+    }
+
+    @Test
+    void independentCallersRarelyWait() {
+        for (int batch = 0; batch < 500; batch++) {
+            commit(8, 4_000);
+            await();
+            advance(6_000);
+        }
+        assertThat(begun).filteredOn(micros -> micros % 10_000 != 4_000).hasSize(4);
     }
 }

@@ -108,7 +108,13 @@ public final class BatchEvaluator implements EffectSource {
             if (canEvaluate(batch)) {
                 evaluateNow(batch);
             }
-            node.executeUnlessStopped(then);
+            node.loop()
+                    .executeHere(
+                            () -> { // saves waking the node's thread
+                                if (!node.isStopped()) {
+                                    then.run();
+                                }
+                            });
         });
     }
 
