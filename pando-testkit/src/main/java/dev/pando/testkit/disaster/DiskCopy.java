@@ -1,5 +1,7 @@
 package dev.pando.testkit.disaster;
 
+import org.jspecify.annotations.Nullable;
+
 /** What the {@link Oracle} knows about a data directory that the operator has copied to another machine. */
 final class DiskCopy {
     /** The machine from which the directory was copied. It may have another directory by now. */
@@ -10,9 +12,13 @@ final class DiskCopy {
 
     private final Object hostId;
 
+    /** The directory's fleet when it was copied; null if it had none. */
+    private final @Nullable FleetFacts copiedIn;
+
     DiskCopy(Disks.Image image) {
         this.source = image.source();
         this.hostId = image.facts().hostId;
+        this.copiedIn = image.facts().fleet;
     }
 
     /**
@@ -29,5 +35,11 @@ final class DiskCopy {
     /** Returns whether a host has the same id as this copy. */
     boolean isOf(OperatedHost host) {
         return host.directory.hostId == hostId;
+    }
+
+    /** Returns whether the copy proves that its original's disk has gone back to before a rebuild of the fleet. */
+    boolean isOfLaterFleetThan(OperatedHost original) {
+        FleetFacts present = original.directory.fleet;
+        return copiedIn != null && present != null && copiedIn != present && copiedIn.isOrSucceeds(present);
     }
 }

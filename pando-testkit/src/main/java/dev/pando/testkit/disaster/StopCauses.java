@@ -65,7 +65,7 @@ final class StopCauses {
         return !oracle.copies.isEmpty() || oracle.fleets().stream().anyMatch(FleetFacts::isRewound);
     }
 
-    private boolean mayFence(OperatedHost host) {
+    boolean mayFence(OperatedHost host) {
         List<DiskCopy> copies = oracle.copies;
         if (copies.isEmpty()) {
             return false;
@@ -83,7 +83,7 @@ final class StopCauses {
 
     private boolean mayStop(DiskCopy copy, OperatedHost host) {
         if (copy.isOf(host)) {
-            return copy.hasMovedIn; // the original is now the duplicate
+            return copy.hasMovedIn || copy.isOfLaterFleetThan(host); // the original is now the duplicate
         }
         // A rebuild from a copy may be a real recovery, unless the original shows that it was a rehearsal.
         boolean hasRebuiltFleet = oracle.fleets().stream().anyMatch(fleet -> fleet.predecessor != null);

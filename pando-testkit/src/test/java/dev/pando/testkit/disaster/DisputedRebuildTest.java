@@ -65,4 +65,20 @@ final class DisputedRebuildTest {
         assertThat(added.hasAlarm()).isFalse();
         assertThat(checks.isAlarmRaisedBetween(added, isolated)).isTrue();
     }
+
+    @Test
+    void originalMayBeFencedOnlyOnceItsDiskHasGoneBackToBeforeTheFleetOfItsCopy() {
+        StopCauses causes = new StopCauses(fleet.site, fleet.oracle);
+        Disks.Image beforeRebuild = fleet.disks.snapshot(isolated);
+        fleet.host(0).stop();
+        fleet.host(1).stop();
+        fleet.passSeconds(5);
+        fleet.assertSucceeds(fleet.via(isolated).rebuildFleet());
+        fleet.copyOf(isolated);
+        assertThat(causes.mayFence(isolated)).isFalse();
+
+        fleet.disks.install(beforeRebuild, isolated);
+
+        assertThat(causes.mayFence(isolated)).isTrue();
+    }
 }
