@@ -221,6 +221,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
 
     @Override
     public void endBatch() {
+        store.records().write(Map.of(LAST_EFFECT, Codec.longs().encode(applied.lastId())), List.of());
         store.endBatch();
         publishReadyVersion();
     }
@@ -245,9 +246,6 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
 
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-        // Each instance starts from a checkpoint, so no earlier batch needs to write this record.
-        store.records().write(Map.of(LAST_EFFECT, Codec.longs().encode(applied.lastId())), List.of());
-        store.endBatch();
         return store.checkpoint(empty);
     }
 

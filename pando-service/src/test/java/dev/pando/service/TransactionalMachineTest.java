@@ -18,7 +18,6 @@ import dev.pando.service.keys.RequestKey;
 import dev.pando.service.store.EffectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Evaluates and applies exact batches, with a leader whose time and term the test sets. */
 final class TransactionalMachineTest {
@@ -172,10 +170,9 @@ final class TransactionalMachineTest {
     }
 
     @Test
-    void effectFromAnotherStateHaltsAlsoAfterARestore(@TempDir Path empty) throws Exception {
+    void effectFromAnotherStateHaltsAlsoAfterARestore() {
         byte[] stale = evaluate(app.increment("stale")).get(0);
         run(app.increment("a"));
-        machine.checkpoint(empty).call();
         machine = open(app.handlers());
 
         assertThatIllegalStateException().isThrownBy(() -> apply(stale)).withMessageContaining("follows effect 0");
