@@ -15,7 +15,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConnection;
 import org.sqlite.core.CoreStatement;
+import org.sqlite.jdbc4.JDBC4DatabaseMetaData;
 
 /**
  * Stands between a handler and one of the driver's connections, statements or result sets. The driver offers no
@@ -177,6 +179,12 @@ final class Guard implements InvocationHandler {
         Class<?> type = method.getReturnType();
         if (result == null || !type.isInterface() || !GUARDED.contains(type)) {
             return result;
+        }
+        if (result instanceof DatabaseMetaData && session.isReadOnly()) {
+            // The driver's shared metadata keeps statements, which a cancelled query would leave unusable.
+            JDBC4DatabaseMetaData own = new JDBC4DatabaseMetaData((SQLiteConnection) target);
+            session.opened(own::close);
+            result = own;
         }
         if (result instanceof AutoCloseable resource && !(target instanceof Statement)) { // that closes its own results
             session.opened(resource);

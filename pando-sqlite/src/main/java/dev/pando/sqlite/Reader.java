@@ -8,6 +8,8 @@ import org.sqlite.SQLiteCommitListener;
 
 /** A read-only connection, with the statements that queries have prepared on it. One thread uses it at a time. */
 final class Reader implements SQLiteCommitListener {
+    private static final int MAX_KEPT_SQL_CHARS = 32 << 10;
+
     final Link link;
     final StatementPool statements;
 
@@ -18,7 +20,7 @@ final class Reader implements SQLiteCommitListener {
 
     Reader(Link link, Function<String, ParsedSql> parser) {
         this.link = link;
-        this.statements = new StatementPool(link.connection, parser);
+        this.statements = new StatementPool(link.connection, parser, MAX_KEPT_SQL_CHARS);
         link.connection.addCommitListener(this);
     }
 

@@ -125,8 +125,8 @@ final class Session {
     /** Throws if the handler may no longer use the connection, for example because its transaction has ended. */
     void requireUsable() throws SQLException {
         if (isEnded) {
-            throw new SQLException(
-                    "The handler that received this connection has returned. Do not keep the connection.");
+            throw new SQLException("The handler that received this connection has returned. Do not keep the connection"
+                    + " or its statements: prepare them in each call.");
         }
         if (localFailure != null) {
             throw localFailure;

@@ -21,6 +21,8 @@ import org.sqlite.core.Codes;
  * thread.
  */
 final class WriteEngine {
+    private static final int MAX_KEPT_SQL_CHARS = 256 << 10;
+
     final Link link;
     final StatementPool pool;
     final SchemaCache schema;
@@ -43,7 +45,7 @@ final class WriteEngine {
         link.set("auto_vacuum = FULL");
         Writer.configure(link);
 
-        pool = new StatementPool(link.connection, SqlClassifier::classify);
+        pool = new StatementPool(link.connection, SqlClassifier::classify, MAX_KEPT_SQL_CHARS);
         schema = new SchemaCache(link, pool);
         counters = new ChangeCounters(link);
         functions = new RecordedFunctions(link, links.openInMemory(), counters);

@@ -222,4 +222,38 @@ final class ReadersTest {
                 }))
                 .hasMessageContaining("no such savepoint");
     }
+
+    @Test
+    void connectionKeepsOnlyTheLatestOfManyLongStatements() throws Exception {
+        List<Boolean> areKept = finish(readers.begin(reader -> {
+            List<Compiled> statements = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                statements.add(reader.statements.take(ALL + " WHERE a IN (?" + ",?".repeat(4_000 + i) + ")"));
+            }
+            statements.forEach(reader.statements::release);
+            return statements.stream()
+                    .map(statement -> !statement.pointer.isClosed())
+                    .toList();
+        }));
+
+        assertThat(areKept).containsExactly(false, false, true, true, true, true);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void interruptedQueryDoesNotBreakTheMetadataOfLaterOnes(Mode mode) throws Exception {
+        Store.Work<Connection, Boolean> hasTypes =
+                db -> db.getMetaData().getTableTypes().next();
+        Reader only = finish(readers.begin(reader -> reader));
+        query(mode, hasTypes);
+
+        assertThatThrownBy(() -> query(mode, db -> {
+                    db.prepareStatement(ALL).executeQuery();
+                    only.link.connection.getDatabase().interrupt();
+                    return hasTypes.run(db);
+                }))
+                .hasMessageContaining("SQLITE_INTERRUPT");
+
+        assertThat(query(mode, hasTypes)).isTrue();
+    }
 }

@@ -49,8 +49,9 @@ public final class Connections {
         if (!isAccessible()) {
             throw new SQLException(
                     isEnded
-                            ? "The handler that received this connection has returned. Do not keep the connection."
-                            : "Only the handler's own thread can use its connection.");
+                            ? "The handler that received this connection has returned. Do not keep the connection"
+                                    + " or its statements: prepare them in each call."
+                            : "Only the handler's own thread can use its connection and its statements.");
         }
         backend.checkLimits();
         if (failure != null) {

@@ -20,7 +20,13 @@ public final class StatementPool {
     private final Map<String, Compiled> idle = new LinkedHashMap<>();
     private final Set<Compiled> lent = new LinkedHashSet<>();
 
-    public StatementPool(TrackingConnection connection, Function<String, ParsedSql> parser) {
+    private final int maxIdleChars;
+
+    /** The length of the idle statements' SQL. SQLite needs up to about 60 bytes of native memory for each character. */
+    private int idleChars;
+
+    public StatementPool(TrackingConnection connection, Function<String, ParsedSql> parser, int maxIdleChars) {
+        this.maxIdleChars = maxIdleChars;
         this.connection = connection;
         this.parser = parser;
     }
@@ -30,6 +36,8 @@ public final class StatementPool {
         Compiled statement = idle.remove(sql);
         if (statement == null) {
             statement = new Compiled(connection, sql, parser.apply(sql));
+        } else {
+            idleChars -= sql.length();
         }
         lent.add(statement);
         return statement;
@@ -44,12 +52,21 @@ public final class StatementPool {
             isReusable = false; // the driver has finalized it
         }
         lent.remove(statement);
-        Compiled surplus = isReusable ? idle.put(statement.key, statement) : statement;
-        if (idle.size() > MAX_IDLE) {
-            surplus = idle.remove(idle.keySet().iterator().next());
+        if (isReusable && !idle.containsKey(statement.key)) {
+            keep(statement);
+        } else {
+            closeQuietly(statement);
         }
-        if (surplus != null) {
-            closeQuietly(surplus);
+    }
+
+    private void keep(Compiled statement) {
+        idle.put(statement.key, statement);
+        idleChars += statement.key.length();
+        while (idle.size() > MAX_IDLE || idleChars > maxIdleChars) {
+            Compiled oldest = idle.values().iterator().next();
+            idle.remove(oldest.key);
+            idleChars -= oldest.key.length();
+            closeQuietly(oldest);
         }
     }
 
@@ -69,6 +86,7 @@ public final class StatementPool {
         lent.forEach(statement -> statement.isOutdated = true);
         idle.values().forEach(StatementPool::closeQuietly);
         idle.clear();
+        idleChars = 0;
     }
 
     static void closeQuietly(Statement statement) {
