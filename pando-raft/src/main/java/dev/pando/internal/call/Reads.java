@@ -47,7 +47,8 @@ public final class Reads {
     public static NotDoneException slowQuery(MachineType<?, ?> type, long timeoutMs) {
         return new NotDoneException(
                 timedOut(type, timeoutMs)
-                        + "the caller's query was slow: it was still running on the member. Pass a longer timeout, or make the query faster.");
+                        + "the caller's query was slow: it was still running on the member. Pass a longer timeout, or make the query faster."
+                        + " If this client has several queries in flight, the slow one may be another, for which this one had to wait.");
     }
 
     /** Returns the exception for a timeout that ended while another query held the state machine thread. */

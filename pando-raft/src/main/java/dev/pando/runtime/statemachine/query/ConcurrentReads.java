@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,10 @@ final class ConcurrentReads {
     /** The same for a state machine that is being closed, and that otherwise allows no interrupts. */
     private static final long CLOSING_INTERRUPT_DELAY_NANOS = 1_000_000_000;
 
+    /** How long an idle state machine loop may keep the reads that have ended, and with them their results. */
+    private static final long CLEANUP_DELAY_NANOS = 100_000_000;
+
+    private final AtomicBoolean isCleanupScheduled = new AtomicBoolean();
     private final MemberLoops loops;
     private final RunningQueries running;
     private final MachineLifecycle lifecycle;
@@ -175,7 +180,7 @@ final class ConcurrentReads {
         }
 
         /**
-         * Wakes the state machine loop only if that waits for the end. The check comes last: a loop that begins to wait
+         * Wakes the state machine loop at once only if that waits for the end. The check comes last: a loop that begins to wait
          * after it is awake, and finds the task.
          */
         private void end(CallTracker calls) {
@@ -183,6 +188,11 @@ final class ConcurrentReads {
             loops.machines.gather(0, () -> ended(use));
             if (hasPostponed || use.isCancelled()) {
                 loops.machines.execute(() -> {});
+                return;
+            }
+            boolean wasScheduled = isCleanupScheduled.getAndSet(true);
+            if (!wasScheduled) {
+                loops.machines.schedule(CLEANUP_DELAY_NANOS, () -> isCleanupScheduled.set(false));
             }
         }
 
