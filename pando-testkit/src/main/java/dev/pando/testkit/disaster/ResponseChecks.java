@@ -126,7 +126,10 @@ final class ResponseChecks {
         for (OperatedHost other : site.hosts(OperatedHost::isUp)) {
             long since = oracle.reachesReplicaSince(host, other, successor);
             boolean knowsAddress = oracle.watch(host).listsSince(other) <= Math.max(since, host.startNanos() + SECOND);
-            if (knowsAddress && hadTime(call, host, since) && !isAlarmRaisedBetween(host, other)) {
+            if (!knowsAddress || !hadTime(call, host, since)) {
+                continue;
+            }
+            if (!isAlarmRaisedBetween(host, other) && !isRejectedByOwnFleet(successor, host, other)) {
                 return Optional.of("the host could reach " + other + ", which runs the successor");
             }
         }
@@ -145,6 +148,21 @@ final class ResponseChecks {
         boolean isShownByOwnFleet = fleet != other.directory.fleet
                 && site.hosts(oracle::isInOpenConflict).stream().anyMatch(peer -> peer.directory.fleet == fleet);
         return oracle.isInOpenConflict(other) && (isCopyOfExistingHost(other) || isShownByOwnFleet);
+    }
+
+    /**
+     * Returns whether the host's fleet has a recovered cluster too, and has never let it run. The other host's fleet
+     * overrules that decision only if it was rebuilt from the host's.
+     */
+    boolean isRejectedByOwnFleet(ClusterFacts recovered, OperatedHost host, OperatedHost other) {
+        FleetFacts own = host.directory.fleet;
+        FleetFacts foreign = other.directory.fleet;
+        if (own == null || foreign == null || foreign.isOrSucceeds(own)) {
+            return false;
+        }
+        return site.hosts(peer -> peer.directory.fleet == own && !peer.directory.seen.contains(recovered)).stream()
+                .flatMap(peer -> StoredReplica.current(peer.machine.disk(), recovered.group).stream())
+                .anyMatch(replica -> replica.cluster().equals(recovered.id));
     }
 
     private static boolean isCopyOfExistingHost(OperatedHost copy) {

@@ -81,4 +81,28 @@ final class DisputedRebuildTest {
 
         assertThat(causes.mayFence(isolated)).isTrue();
     }
+
+    @Test
+    void secondRebuildDoesNotOverruleAFleetThatHasRejectedARecovery() {
+        ResponseChecks checks = new ResponseChecks(fleet.site, fleet.oracle);
+        List<OperatedHost> old = List.copyOf(fleet.site.hosts());
+        fleet.disks.recover(isolated, ScriptedFleet.GROUP);
+        OperatedHost copy = fleet.copyOf(isolated);
+        old.forEach(other -> fleet.disconnect(copy, other));
+        isolated.start(); // the group still has its quorum, so the recovered cluster becomes an orphan
+        copy.start();
+        fleet.passSeconds(10);
+        fleet.assertSucceeds(fleet.via(copy).rebuildFleetOutOfReach(copy));
+        ClusterFacts recovered = fleet.oracle.cluster(ScriptedFleet.GROUP, fleet.write(copy, 2));
+        fleet.oracle.sample();
+        assertThat(checks.isRejectedByOwnFleet(recovered, isolated, copy)).isFalse();
+
+        fleet.host(0).stop();
+        fleet.host(1).stop();
+        fleet.passSeconds(5);
+        fleet.assertSucceeds(fleet.via(isolated).rebuildFleetOutOfReach(isolated));
+        fleet.oracle.sample();
+
+        assertThat(checks.isRejectedByOwnFleet(recovered, isolated, copy)).isTrue();
+    }
 }
