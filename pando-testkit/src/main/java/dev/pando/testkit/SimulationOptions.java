@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The bounds within which a seed generates a run. Immutable: each setter returns a modified copy.
@@ -150,210 +151,93 @@ public record SimulationOptions(
     }
 
     public SimulationOptions members(int min, int max) {
-        return new SimulationOptions(
-                min,
-                max,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> {
+            copy.minMembers = min;
+            copy.maxMembers = max;
+        });
     }
 
     public SimulationOptions faultTime(Duration time) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                time,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.faultTime = time);
     }
 
     public SimulationOptions operationsPerSecond(int max) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                max,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.maxOperationsPerSecond = max);
     }
 
     public SimulationOptions faults(Set<FaultKind> kinds) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                kinds,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.faults = kinds);
     }
 
     public SimulationOptions often(Set<FaultKind> kinds) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                kinds,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.often = kinds);
     }
 
     public SimulationOptions logUse(LogUse use) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                use,
-                plan,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.logUse = use);
     }
 
     public SimulationOptions plan(PlanLimits limits) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                limits,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.plan = limits);
     }
 
     public SimulationOptions groups(int count) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                count,
-                standalone,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.groups = count);
     }
 
     /** @since 0.3 */
     public SimulationOptions standalone(boolean withoutFleet) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                withoutFleet,
-                operator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.standalone = withoutFleet);
     }
 
     /** @since 0.4 */
     public SimulationOptions operator(boolean withOperator) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                withOperator,
-                faultyApps,
-                witnesses);
+        return with(copy -> copy.operator = withOperator);
     }
 
     /** @since 0.4 */
     public SimulationOptions faultyApps(boolean withDefects) {
-        return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                operator,
-                withDefects,
-                witnesses);
+        return with(copy -> copy.faultyApps = withDefects);
     }
 
     /** @since 0.4 */
     public SimulationOptions witnesses(int count) {
+        return with(copy -> copy.witnesses = count);
+    }
+
+    private SimulationOptions with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
         return new SimulationOptions(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                operator,
-                faultyApps,
-                count);
+                copy.minMembers,
+                copy.maxMembers,
+                copy.faultTime,
+                copy.maxOperationsPerSecond,
+                copy.faults,
+                copy.often,
+                copy.logUse,
+                copy.plan,
+                copy.groups,
+                copy.standalone,
+                copy.operator,
+                copy.faultyApps,
+                copy.witnesses);
+    }
+
+    /** A mutable copy of the components. */
+    private final class Copy {
+        int minMembers = minMembers();
+        int maxMembers = maxMembers();
+        Duration faultTime = faultTime();
+        int maxOperationsPerSecond = maxOperationsPerSecond();
+        Set<FaultKind> faults = faults();
+        Set<FaultKind> often = often();
+        LogUse logUse = logUse();
+        PlanLimits plan = plan();
+        int groups = groups();
+        boolean standalone = standalone();
+        boolean operator = operator();
+        boolean faultyApps = faultyApps();
+        int witnesses = witnesses();
     }
 }

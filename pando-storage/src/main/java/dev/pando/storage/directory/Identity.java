@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -229,110 +230,35 @@ public record Identity(
      * @since 0.5
      */
     public Identity withQuarantine(Quarantine reason) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                reason);
+        return with(copy -> copy.quarantine = reason);
     }
 
     /** Returns a copy with another state. */
     public Identity withState(State newState) {
-        return new Identity(
-                member,
-                cluster,
-                newState,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.state = newState);
     }
 
     /** Returns a copy for a member that has left or was removed. */
     public Identity asRemoved(boolean mayJoinAgain) {
-        return new Identity(
-                member,
-                cluster,
-                State.REMOVED,
-                advertised,
-                admission,
-                mayJoinAgain,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> {
+            copy.state = State.REMOVED;
+            copy.mayRejoin = mayJoinAgain;
+        });
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
     public Identity withCluster(ClusterId newCluster) {
-        return new Identity(
-                member,
-                newCluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.cluster = newCluster);
     }
 
     /** Returns a copy with another advertised address. */
     public Identity withAdvertised(String address) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                address,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.advertised = address);
     }
 
     /** Returns a copy with another admission. */
     public Identity withAdmission(Admission other) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                other,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.admission = other);
     }
 
     /**
@@ -341,20 +267,7 @@ public record Identity(
      * @since 0.3
      */
     public Identity withLoneSeed(boolean isAlone) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isAlone,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.isLoneSeed = isAlone);
     }
 
     /**
@@ -363,20 +276,7 @@ public record Identity(
      * @since 0.3
      */
     public Identity withRaisedEntryLimit(int bytes) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                bytes,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.raisedEntryLimit = bytes);
     }
 
     /**
@@ -385,20 +285,7 @@ public record Identity(
      * @since 0.5
      */
     public Identity withElectionTimeoutMs(int timeoutMs) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                timeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.electionTimeoutMs = timeoutMs);
     }
 
     /**
@@ -407,20 +294,7 @@ public record Identity(
      * @since 0.5
      */
     public Identity withAlarms(List<String> lines) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                electionTimeoutMs,
-                lines,
-                quarantine);
+        return with(copy -> copy.alarms = lines);
     }
 
     /**
@@ -440,20 +314,7 @@ public record Identity(
      * @since 0.4
      */
     public Identity withWrongSnapshots(Map<Integer, Long> wrong) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrong,
-                ancestry,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.wrongSnapshots = wrong);
     }
 
     /**
@@ -462,25 +323,48 @@ public record Identity(
      * @since 0.4
      */
     public Identity withAncestry(Ancestry other) {
-        return new Identity(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                other,
-                electionTimeoutMs,
-                alarms,
-                quarantine);
+        return with(copy -> copy.ancestry = other);
     }
 
     static void checkLine(String address) {
         if (address.isBlank() || address.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("Invalid address '" + address + "': expected host:port.");
         }
+    }
+
+    private Identity with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return new Identity(
+                copy.member,
+                copy.cluster,
+                copy.state,
+                copy.advertised,
+                copy.admission,
+                copy.mayRejoin,
+                copy.isLoneSeed,
+                copy.raisedEntryLimit,
+                copy.wrongSnapshots,
+                copy.ancestry,
+                copy.electionTimeoutMs,
+                copy.alarms,
+                copy.quarantine);
+    }
+
+    /** A mutable copy of the components. */
+    private final class Copy {
+        MemberId member = member();
+        ClusterId cluster = cluster();
+        State state = state();
+        String advertised = advertised();
+        Admission admission = admission();
+        boolean mayRejoin = mayRejoin();
+        boolean isLoneSeed = isLoneSeed();
+        int raisedEntryLimit = raisedEntryLimit();
+        Map<Integer, Long> wrongSnapshots = wrongSnapshots();
+        Ancestry ancestry = ancestry();
+        int electionTimeoutMs = electionTimeoutMs();
+        List<String> alarms = alarms();
+        Quarantine quarantine = quarantine();
     }
 }
