@@ -7,7 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +23,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SignaturesTest {
     /** Releases 0.1 and 0.2 exported some internal types, which must stay. */
     private static final String INTERNAL_TYPE_AFTER_0_2 = ".*\\[Internal, since (?!0\\.[12]]).*";
+
+    /** The SHA-256 of the sorted internal declarations of release 0.5. */
+    private static final String RELEASED_INTERNALS = "7d85219be486713beaafc7468858096f024462140b62a4dd992d307d0324390e";
+
+    private static final String ADDITIONS = "dev/release-checks/internal-additions.txt";
 
     @TempDir
     Path sources;
@@ -41,6 +52,50 @@ final class SignaturesTest {
         assertThat(actual.lines())
                 .as("new internal types belong in packages with qualified exports")
                 .noneMatch(line -> line.matches(INTERNAL_TYPE_AFTER_0_2));
+    }
+
+    @Test
+    void eachNewInternalDeclarationHasARecordedReason() throws Exception {
+        Path root = Project.root().folder();
+        Set<String> internals = new TreeSet<>();
+        try (Stream<Path> listings = Files.list(root.resolve(Signatures.DIRECTORY))) {
+            for (Path listing : listings.toList()) {
+                internals.addAll(internalDeclarations(Files.readAllLines(listing)));
+            }
+        }
+        for (String line : Files.readAllLines(root.resolve(ADDITIONS))) {
+            if (!line.isBlank() && !line.startsWith("#")) {
+                assertThat(line).as("a declaration and its reason").matches(".+ [|] \\S.*");
+                boolean wasListed = internals.remove(line.substring(0, line.indexOf(" | ")));
+                assertThat(wasListed).as("the listings have %s", line).isTrue();
+            }
+        }
+
+        byte[] hash = MessageDigest.getInstance("SHA-256")
+                .digest(String.join("\n", internals).getBytes(UTF_8));
+
+        assertThat(HexFormat.of().formatHex(hash))
+                .as(
+                        "an internal type has changed: see `git diff %s`. Move the addition to a package with a qualified"
+                                + " export, or give its reason in %s",
+                        Signatures.DIRECTORY, ADDITIONS)
+                .isEqualTo(RELEASED_INTERNALS);
+    }
+
+    /** Returns the headings of the internal types, and their members, each after the name of its type. */
+    private static List<String> internalDeclarations(List<String> listing) {
+        List<String> declarations = new ArrayList<>();
+        String heading = "";
+        for (String line : listing) {
+            boolean isMember = line.startsWith(" ");
+            if (!isMember) {
+                heading = line;
+            }
+            if (heading.contains("[Internal")) {
+                declarations.add(isMember ? heading.substring(0, heading.indexOf('[')) + line.strip() : line);
+            }
+        }
+        return declarations;
     }
 
     @Test
