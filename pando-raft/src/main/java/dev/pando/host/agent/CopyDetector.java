@@ -38,13 +38,17 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>Two hosts with one id are <em>twins</em>. Their replicas are the same Raft members, so twins must never join the
- * same peers. A twin that would do so is a <em>duplicate</em>, and is fenced. {@link HostGuard} stores the results.
+ * same peers. A twin that would do so is a <em>duplicate</em>, and is fenced. {@link HostFencing} and
+ * {@link HostAlarm} store the results.
  */
 final class CopyDetector {
     /** The alarm about a move ends after this many election timeouts in which the twin has not responded. */
     private static final int MAX_MISSED_POLLS = 3;
 
-    private final HostGuard guard;
+    private final Async async;
+    private final HostFencing fencing;
+    private final HostAlarm hostAlarm;
+    private final DeclarationStore declarations;
     private final FleetHost.Resources resources;
     private final HostCalls calls;
     private final Hosts hosts;
@@ -55,18 +59,28 @@ final class CopyDetector {
 
     private int missedPolls;
 
-    CopyDetector(HostGuard guard, HostCalls calls, Supplier<HostInfo> self) {
-        this.guard = guard;
-        this.resources = guard.resources();
+    CopyDetector(
+            FleetHost.Resources resources,
+            Async async,
+            HostFencing fencing,
+            HostAlarm hostAlarm,
+            DeclarationStore declarations,
+            HostCalls calls,
+            Supplier<HostInfo> self) {
+        this.fencing = fencing;
+        this.hostAlarm = hostAlarm;
+        this.declarations = declarations;
+        this.async = async;
+        this.resources = resources;
         this.calls = calls;
-        this.hosts = calls.within(guard.async(), resources.electionNanos());
+        this.hosts = calls.within(async, resources.electionNanos());
         this.self = self;
         this.movedFrom = resources.directory().fleet().addressBefore(resources.address());
     }
 
     /** Acts on a host that this host's peers or options name, and returns whether its metadata may be believed. */
     CompletableFuture<Boolean> examine(HostInfo other) {
-        if (guard.stopsMetadata() || other.details().isCopy()) {
+        if (fencing.stopsMetadata() || other.details().isCopy()) {
             return completedFuture(false);
         }
         HostInfo own = self.get();
@@ -76,7 +90,7 @@ final class CopyDetector {
         }
         if (isTwin(other)) {
             CompletableFuture<Void> done =
-                    isReplacedBy(other, own) ? guard.fenceAsCopyOf(other.address()) : meetTwin(other);
+                    isReplacedBy(other, own) ? fencing.fenceAsCopyOf(other.address()) : meetTwin(other);
             return done.thenApply(unused -> false);
         }
         return other.isRebuildOf(own.fleet()) ? isSupersededBy(other, own) : completedFuture(true);
@@ -103,11 +117,11 @@ final class CopyDetector {
     }
 
     private CompletableFuture<Void> introduceTo(HostInfo other) {
-        if (guard.stopsMetadata() || other.details().isCopy() || !other.knowsDeclarations()) {
+        if (fencing.stopsMetadata() || other.details().isCopy() || !other.knowsDeclarations()) {
             return completedFuture(null);
         }
         Hosts asClient = calls::callAsClient;
-        return Async.settled(asClient.within(guard.async(), 2 * resources.electionNanos())
+        return Async.settled(asClient.within(async, 2 * resources.electionNanos())
                 .call(other.address(), new Request.Introduce(self.get())));
     }
 
@@ -133,12 +147,12 @@ final class CopyDetector {
         }
         if (own.details().hasMoved() && !own.hasGivenUp(twin)) {
             // This host has not served at its new address yet, and its peers are still those of the original.
-            return guard.fenceAsCopyOf(twin.address());
+            return fencing.fenceAsCopyOf(twin.address());
         }
         if (twin.isRebuildOf(own.fleet())) {
             return isSupersededBy(twin, own)
-                    .thenCompose(
-                            isSuperseded -> isSuperseded ? guard.fenceAsCopyOf(twin.address()) : completedFuture(null));
+                    .thenCompose(isSuperseded ->
+                            isSuperseded ? fencing.fenceAsCopyOf(twin.address()) : completedFuture(null));
         }
         if (own.isRebuildOf(twin.fleet())) {
             if (isOriginal(twin, own.originalsIn(twin.lineage()))) {
@@ -152,7 +166,7 @@ final class CopyDetector {
             return completedFuture(null);
         }
         if (twin.hasGivenUp(own)) {
-            return guard.fenceAsCopyOf(twin.address());
+            return fencing.fenceAsCopyOf(twin.address());
         }
         boolean willTwinStop = twin.details().hasMoved() || (own.hasGivenUp(twin) && twin.knowsDeclarations());
         if (!willTwinStop) {
@@ -171,11 +185,11 @@ final class CopyDetector {
         own.neighbours().forEach(otherSide::remove);
         otherSide.add(twin.address());
         boolean isNewSide = twin.address().equals(movedFrom);
-        guard.raise(new HostConflict(MOVED, isNewSide, twin.address(), twin.fleet(), List.copyOf(otherSide)));
+        hostAlarm.raise(new HostConflict(MOVED, isNewSide, twin.address(), twin.fleet(), List.copyOf(otherSide)));
     }
 
     private void raiseAboutRebuild(HostInfo other, boolean isNewSide) {
-        guard.raise(new HostConflict(RECOVERED, isNewSide, other.address(), other.fleet(), List.of()));
+        hostAlarm.raise(new HostConflict(RECOVERED, isNewSide, other.address(), other.fleet(), List.of()));
     }
 
     /**
@@ -186,7 +200,8 @@ final class CopyDetector {
         if (!rebuilt.mayBeRehearsalOf(own.lineage())) {
             return completedFuture(true);
         }
-        if (guard.alarm()
+        if (hostAlarm
+                .current()
                 .filter(alarm -> alarm.otherFleet().equals(rebuilt.fleet()))
                 .isPresent()) {
             return completedFuture(false);
@@ -233,30 +248,30 @@ final class CopyDetector {
     }
 
     private CompletableFuture<Void> dispute(HostInfo rebuilt, List<Origin.Relocation> moved) {
-        if (guard.fence().isPresent() || guard.hasAlarm(RECOVERED)) {
+        if (fencing.fence().isPresent() || hostAlarm.hasCause(RECOVERED)) {
             return completedFuture(null);
         }
         List<MemberId> originals = moved.stream().map(Origin.Relocation::host).toList();
-        return guard.set(new HostFence(HostFence.Kind.DISPUTED, rebuilt.address(), originals));
+        return fencing.set(new HostFence(HostFence.Kind.DISPUTED, rebuilt.address(), originals));
     }
 
     /** Ends a dispute if an original works in this fleet again, even if the rebuilt fleet is down. */
     CompletableFuture<Void> reviewDispute() {
-        if (!guard.isFencedAs(HostFence.Kind.DISPUTED)) {
+        if (!fencing.isFencedAs(HostFence.Kind.DISPUTED)) {
             return completedFuture(null);
         }
-        List<MemberId> originals = guard.fence().orElseThrow().originals();
+        List<MemberId> originals = fencing.fence().orElseThrow().originals();
         return isAnyInFleet(contacts(), other -> other.hasQuorum() && originals.contains(other.id()))
                 .thenCompose(isRunning -> isRunning ? liftDispute() : completedFuture(null));
     }
 
     private CompletableFuture<Void> liftDispute() {
-        return guard.isFencedAs(HostFence.Kind.DISPUTED) ? guard.lift() : completedFuture(null);
+        return fencing.isFencedAs(HostFence.Kind.DISPUTED) ? fencing.lift() : completedFuture(null);
     }
 
     /** Checks whether this host's original runs at the previous address. Called at the start, and on every tick. */
     CompletableFuture<Void> lookForOriginal() {
-        if (movedFrom.isEmpty() || guard.stopsMetadata()) {
+        if (movedFrom.isEmpty() || fencing.stopsMetadata()) {
             return completedFuture(null);
         }
         return findTwin(movedFrom).thenCompose(twin -> twin.map(this::meetTwin).orElseGet(() -> completedFuture(null)));
@@ -268,7 +283,7 @@ final class CopyDetector {
      * @param meet makes this host follow a rebuilt fleet, if it may
      */
     CompletableFuture<?> reviewAlarm(Function<HostInfo, CompletableFuture<Boolean>> meet) {
-        HostConflict alarm = guard.alarm().orElse(null);
+        HostConflict alarm = hostAlarm.current().orElse(null);
         if (alarm == null) {
             return completedFuture(null);
         }
@@ -279,7 +294,7 @@ final class CopyDetector {
             HostInfo own = self.get();
             boolean isLoaded = own.details().metadataIndex() > 0;
             if (isLoaded && !own.provenance().isUndeclaredRebuild()) {
-                guard.endAlarm();
+                hostAlarm.end();
             }
             return completedFuture(null);
         }
@@ -298,9 +313,9 @@ final class CopyDetector {
                 return meetTwin(twin.get());
             }
             missedPolls++;
-            if (missedPolls >= MAX_MISSED_POLLS && guard.hasAlarm(MOVED)) {
+            if (missedPolls >= MAX_MISSED_POLLS && hostAlarm.hasCause(MOVED)) {
                 missedPolls = 0;
-                guard.endAlarm();
+                hostAlarm.end();
             }
             return completedFuture(null);
         });
@@ -311,26 +326,26 @@ final class CopyDetector {
      * of another, that host stops before this one resumes.
      */
     CompletableFuture<Void> giveUpOld() {
-        String other = guard.fence()
+        String other = fencing.fence()
                 .filter(HostFence::isCopy)
                 .map(HostFence::otherHost)
-                .or(() -> guard.alarm().map(HostConflict::otherHost))
+                .or(() -> hostAlarm.current().map(HostConflict::otherHost))
                 .orElse(movedFrom);
         return findTwin(other).thenCompose(twin -> {
-            boolean wasFenced = guard.isFencedAs(HostFence.Kind.COPY);
+            boolean wasFenced = fencing.isFencedAs(HostFence.Kind.COPY);
             if (wasFenced && twin.filter(host -> host.isRebuildOf(fleet())).isPresent()) {
                 throw new NotDoneException("Host " + resources.address() + " is on the old side, because host " + other
                         + " has rebuilt its fleet. Nothing has changed.");
             }
             List<ClusterId> givenUp = self.get().isInService() ? List.of() : List.of(fleet());
-            guard.giveUp(
+            declarations.giveUp(
                     givenUp,
                     twin.map(HostInfo::provenance).orElse(Provenance.NONE).givenUpAtMs());
             if (wasFenced) {
-                guard.eraseFence();
+                fencing.eraseFence();
             }
             CompletableFuture<Void> told = twin.map(this::introduceTo).orElseGet(() -> completedFuture(null));
-            return wasFenced ? told.thenCompose(done -> guard.applyFence()) : told;
+            return wasFenced ? told.thenCompose(done -> fencing.applyFence()) : told;
         });
     }
 

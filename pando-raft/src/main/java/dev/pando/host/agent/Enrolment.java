@@ -68,7 +68,9 @@ final class Enrolment {
     private final Hosts hosts;
     private final Async async;
     private final Screening screening;
-    private final HostGuard guard;
+    private final HostFencing fencing;
+    private final HostAlarm hostAlarm;
+    private final DeclarationStore declarations;
     private final RemoteQuorum remoteQuorum;
     private final FleetBootstrap bootstrap;
     final FleetPolicyCheck policyCheck;
@@ -101,11 +103,15 @@ final class Enrolment {
             Hosts hosts,
             Async async,
             Screening screening,
-            HostGuard guard,
+            HostFencing fencing,
+            HostAlarm hostAlarm,
+            DeclarationStore declarations,
             Supplier<CompletableFuture<?>> saveMetadata) {
         this.saveMetadata = saveMetadata;
         this.screening = screening;
-        this.guard = guard;
+        this.fencing = fencing;
+        this.hostAlarm = hostAlarm;
+        this.declarations = declarations;
         this.host = host;
         this.resources = resources;
         this.hosts = hosts;
@@ -162,7 +168,7 @@ final class Enrolment {
         forgottenSteps = 0;
         hasRetriedReplica = false;
         remoteQuorum.forget();
-        guard.onInService();
+        declarations.onInService();
     }
 
     List<String> seeds() {
@@ -182,7 +188,7 @@ final class Enrolment {
 
     /** Returns the addresses at which other hosts may know of this host's fleet, or of its successor. */
     List<String> otherHosts() {
-        Stream<String> disputing = guard.fence().map(HostFence::otherHost).stream();
+        Stream<String> disputing = fencing.fence().map(HostFence::otherHost).stream();
         Stream<String> current = Stream.concat(remoteQuorum.addresses(), screening.successor().stream());
         Stream<String> recorded = Stream.concat(contacts().stream(), metadataMembers());
         return Stream.of(seeds.stream(), recorded, Stream.of(formerAddress()), disputing, current)
@@ -204,7 +210,7 @@ final class Enrolment {
     /** Takes one step towards a replica that is in contact with its fleet. */
     CompletableFuture<?> advance() {
         ReplicaView replica = host.view(GroupNames.METADATA);
-        if (bootstrap.isRunning() || guard.stopsMetadata()) {
+        if (bootstrap.isRunning() || fencing.stopsMetadata()) {
             return completedFuture(null);
         }
         if (replica != null && isOfOtherFleet(replica)) {
@@ -318,7 +324,7 @@ final class Enrolment {
         if (!hasFleet() || other.succeeds(fleet())) {
             stopDiscovery();
             save(other.fleet(), via);
-            guard.onFleetChanged();
+            fencing.onFleetChanged();
             obstacle = null;
             resources.log().info("This host enters fleet {} through {}.", other.fleet(), other.address());
         }
@@ -329,7 +335,7 @@ final class Enrolment {
     }
 
     private boolean isCloneOf(HostInfo other) {
-        ClusterId original = guard.declaration().clonedFrom();
+        ClusterId original = declarations.current().clonedFrom();
         return other.hasFleet() && !hasFleet() && (other.fleet().equals(original) || other.succeeds(original));
     }
 
@@ -343,16 +349,16 @@ final class Enrolment {
         if (isLaunching || bootstrap.isRunning() || !isLaunchDue(replica, via)) {
             return;
         }
-        if (guard.hasAlarm(HostConflict.Cause.MOVED) && replica != null && !via.isEmpty()) {
+        if (hostAlarm.hasCause(HostConflict.Cause.MOVED) && replica != null && !via.isEmpty()) {
             return; // the peers may work with this host's twin, whose member must not be replaced
         }
-        if (replica != null && !formerAddress().isEmpty() && !guard.givesUpFleet()) {
+        if (replica != null && !formerAddress().isEmpty() && !declarations.givesUpFleet()) {
             // This may be a copy of another host's directory, which must not take the place of the original.
             obstacle = replica.problem();
             if (replica.state() == HostedGroup.State.FAILED
                     && !via.isEmpty()
-                    && guard.fence().isEmpty()) {
-                guard.fenceAsCopyOf(formerAddress());
+                    && fencing.fence().isEmpty()) {
+                fencing.fenceAsCopyOf(formerAddress());
             }
             return;
         }

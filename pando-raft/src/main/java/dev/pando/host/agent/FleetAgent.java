@@ -68,7 +68,8 @@ public final class FleetAgent implements Hosts {
     private final FleetHost.Resources resources;
     private final Async async;
     private final Enrolment enrolment;
-    private final HostGuard guard;
+    private final HostFencing fencing;
+    private final HostAlarm hostAlarm;
     private final CopyDetector copies;
     private final EmptyHosts emptyHosts;
     private final StandaloneRecoveries standaloneRecoveries;
@@ -110,9 +111,12 @@ public final class FleetAgent implements Hosts {
         this.async = new Async(loop);
         this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
         this.calls = new HostCalls(host, resources, requests, async);
-        this.guard = new HostGuard(host, resources, async);
-        this.standaloneRecoveries = new StandaloneRecoveries(guard, calls, this::self, this::state);
-        this.copies = new CopyDetector(guard, calls, this::self);
+        this.hostAlarm = new HostAlarm(resources);
+        this.fencing = new HostFencing(host, resources, async, hostAlarm);
+        DeclarationStore declarations = new DeclarationStore(resources, async, hostAlarm);
+        this.standaloneRecoveries = new StandaloneRecoveries(
+                host, resources, async, hostAlarm, declarations, calls, this::self, this::state);
+        this.copies = new CopyDetector(resources, async, fencing, hostAlarm, declarations, calls, this::self);
         this.lookForOriginal = new SingleFlight(copies::lookForOriginal);
         this.emptyHosts = new EmptyHosts(resources, this, async, this::self);
         this.screening = new Screening(host, resources, this, async, copies, this::state);
@@ -120,8 +124,9 @@ public final class FleetAgent implements Hosts {
         StandaloneScreening standaloneScreening =
                 new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
-        this.enrolment = new Enrolment(host, resources, this, async, screening, guard, this::saveMetadata);
-        this.local = new LocalFleet(resources, enrolment, guard);
+        this.enrolment = new Enrolment(
+                host, resources, this, async, screening, fencing, hostAlarm, declarations, this::saveMetadata);
+        this.local = new LocalFleet(resources, enrolment, fencing);
         this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
         this.startChecks = new StartChecks(
                 resources, enrolment, emptyHosts, standaloneScreening, requests, screening, lookForOriginal);
@@ -129,13 +134,14 @@ public final class FleetAgent implements Hosts {
         DirectCalls direct = new DirectCalls(host, resources, async, activations);
         this.groupChanges = new GroupChanges(calls, local, emptyHosts, this::wake, enrolment, requests, direct);
         this.rounds = new ReconcileRounds(host, local, enrolment, direct, former);
-        this.describer = new HostDescriber(host, resources, local, enrolment, guard);
+        this.describer = new HostDescriber(host, resources, local, enrolment, fencing, hostAlarm, declarations);
         this.server = new FleetServer(
                 calls,
                 local,
                 describer,
                 enrolment,
-                guard,
+                fencing,
+                hostAlarm,
                 copies,
                 standaloneRecoveries,
                 standaloneScreening,
@@ -274,7 +280,7 @@ public final class FleetAgent implements Hosts {
 
     /** See {@link RecoveryCounts#of}. */
     public HostStatus.RecoveryState recoveryState(List<ReplicaView> replicas) {
-        return RecoveryCounts.of(host, guard, state(), replicas);
+        return RecoveryCounts.of(host, fencing, hostAlarm, state(), replicas);
     }
 
     /** Fails the calls in flight, and ends all work. */
@@ -367,7 +373,7 @@ public final class FleetAgent implements Hosts {
      */
     private void claimEmptyHosts() {
         async.loop().schedule(emptyHosts.intervalNanos(), this::claimEmptyHosts);
-        if (!enrolment.hasFleet() || hasMoved() || guard.fence().isPresent()) {
+        if (!enrolment.hasFleet() || hasMoved() || fencing.fence().isPresent()) {
             return;
         }
         Collection<String> watched = local.group()
@@ -380,7 +386,7 @@ public final class FleetAgent implements Hosts {
 
     private CompletableFuture<?> reviewFence() {
         return copies.reviewDispute()
-                .thenCompose(done -> local.group().map(guard::followCopyMark).orElseGet(() -> completedFuture(null)));
+                .thenCompose(done -> local.group().map(fencing::followCopyMark).orElseGet(() -> completedFuture(null)));
     }
 
     private CompletableFuture<?> reviewAlarm() {
@@ -472,7 +478,7 @@ public final class FleetAgent implements Hosts {
     }
 
     private boolean mayReconcile(Attachment attached) {
-        boolean isHostReady = hasResumed && guard.fence().isEmpty() && !groupChanges.hasStandaloneStarts();
+        boolean isHostReady = hasResumed && fencing.fence().isEmpty() && !groupChanges.hasStandaloneStarts();
         return isHostReady
                 && attached.group().controller().isPresent()
                 && !local.lineage().isDissolved();

@@ -64,7 +64,8 @@ final class FleetServer {
     private final LocalFleet local;
     private final HostDescriber describer;
     private final Enrolment enrolment;
-    private final HostGuard guard;
+    private final HostFencing fencing;
+    private final HostAlarm hostAlarm;
     private final CopyDetector copies;
     private final StandaloneRecoveries standaloneRecoveries;
     private final StandaloneScreening standaloneScreening;
@@ -97,7 +98,8 @@ final class FleetServer {
             LocalFleet local,
             HostDescriber describer,
             Enrolment enrolment,
-            HostGuard guard,
+            HostFencing fencing,
+            HostAlarm hostAlarm,
             CopyDetector copies,
             StandaloneRecoveries standaloneRecoveries,
             StandaloneScreening standaloneScreening,
@@ -111,7 +113,8 @@ final class FleetServer {
         this.local = local;
         this.describer = describer;
         this.enrolment = enrolment;
-        this.guard = guard;
+        this.fencing = fencing;
+        this.hostAlarm = hostAlarm;
         this.copies = copies;
         this.standaloneRecoveries = standaloneRecoveries;
         this.standaloneScreening = standaloneScreening;
@@ -148,7 +151,7 @@ final class FleetServer {
         } else if (request instanceof Request.GiveUpOld declaration) {
             return giveUpOld(declaration.host()).whenComplete((done, failure) -> jobs.wake());
         } else if (request instanceof Request.DismissAlarm) {
-            return completedFuture(guard.endAlarm());
+            return completedFuture(hostAlarm.end());
         } else if (request instanceof Request.Screen) {
             return completedFuture(standaloneScreening.evidence());
         } else if (request instanceof Request.ListTrash) {
@@ -279,7 +282,7 @@ final class FleetServer {
 
     /** Lifts the host's fence for an operator. Returns false if it has none, or is not the expected host. */
     private CompletableFuture<Boolean> unfence(MemberId expected) {
-        HostFence fence = guard.fence().orElse(null);
+        HostFence fence = fencing.fence().orElse(null);
         if (fence == null || !expected.equals(resources.directory().id())) {
             return completedFuture(false);
         }
@@ -289,7 +292,7 @@ final class FleetServer {
             return local.metadata().submit(new Command.MarkCopy(fleet, /* isCopy= */ false));
         }
         enrolment.save(fleet, enrolment.contacts()); // the operator has confirmed the present address
-        return guard.lift().thenApply(done -> true);
+        return fencing.lift().thenApply(done -> true);
     }
 
     /** Tells a client whether a group runs here, and which clusters own its name. Works without a quorum too. */
@@ -306,7 +309,7 @@ final class FleetServer {
                     enrolment.hasFleet(),
                     confirmedOwners(name, replica, isCurrent),
                     Optional.of(ownershipOf(name, replica)),
-                    guard.alarm());
+                    hostAlarm.current());
         });
     }
 
@@ -321,7 +324,7 @@ final class FleetServer {
     private Optional<List<ClusterId>> confirmedOwners(String name, @Nullable ReplicaView replica, boolean isCurrent) {
         Metadata state = local.state();
         boolean isReliable =
-                isCurrent && state.whyIncomplete().isEmpty() && guard.fence().isEmpty();
+                isCurrent && state.whyIncomplete().isEmpty() && fencing.fence().isEmpty();
         if (!isReliable || isAwaitingDecision(replica)) {
             return Optional.empty();
         }
@@ -334,7 +337,7 @@ final class FleetServer {
 
     /** Returns which clusters have lost a name, and why the group is down. A fenced host reports only its fence. */
     private Ownership ownershipOf(String name, @Nullable ReplicaView replica) {
-        if (guard.fence().isPresent()) {
+        if (fencing.fence().isPresent()) {
             return new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), local.whyNotEnrolled());
         }
         Metadata state = local.state();
@@ -482,7 +485,7 @@ final class FleetServer {
         if (!request.replaced().equals(enrolment.fleet())) {
             return completedFuture(false);
         }
-        if (guard.stopsMetadata()) {
+        if (fencing.stopsMetadata()) {
             throw new NotDoneException(local.whyNotEnrolled());
         }
         return new Rebuilder(enrolment, calls, hasQuorum)

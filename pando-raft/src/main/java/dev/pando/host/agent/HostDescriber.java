@@ -32,15 +32,25 @@ final class HostDescriber {
     private final FleetHost.Resources resources;
     private final LocalFleet local;
     private final Enrolment enrolment;
-    private final HostGuard guard;
+    private final HostFencing fencing;
+    private final HostAlarm hostAlarm;
+    private final DeclarationStore declarations;
 
     HostDescriber(
-            FleetHost host, FleetHost.Resources resources, LocalFleet local, Enrolment enrolment, HostGuard guard) {
+            FleetHost host,
+            FleetHost.Resources resources,
+            LocalFleet local,
+            Enrolment enrolment,
+            HostFencing fencing,
+            HostAlarm hostAlarm,
+            DeclarationStore declarations) {
         this.host = host;
         this.resources = resources;
         this.local = local;
         this.enrolment = enrolment;
-        this.guard = guard;
+        this.fencing = fencing;
+        this.hostAlarm = hostAlarm;
+        this.declarations = declarations;
     }
 
     /** @param scope how much of the fleet the caller may see, which the description tells it */
@@ -91,7 +101,7 @@ final class HostDescriber {
                 ownState().index(),
                 isController(),
                 new Origin(origin.survivors(), origin.moved(), origin.isCopy()),
-                guard.fence(),
+                fencing.fence(),
                 enrolment.formerAddress(),
                 enrolment.isUnknown(),
                 local.state().isEstablished(),
@@ -114,11 +124,11 @@ final class HostDescriber {
     private Provenance provenance() {
         List<Origin.Relocation> survivors = ownState().origin().relocations();
         return new Provenance(
-                guard.declaration().givenUpAtMs(),
-                guard.givesUpFleet(),
+                declarations.current().givenUpAtMs(),
+                declarations.givesUpFleet(),
                 /* isUndeclaredRebuild= */ !survivors.isEmpty(),
                 running(survivors),
-                guard.alarm(),
+                hostAlarm.current(),
                 resources.directory().fleet().addressBefore(resources.address()));
     }
 
@@ -139,7 +149,7 @@ final class HostDescriber {
 
     /** Returns a value of {@link dev.pando.Fleet.HostState#condition}. */
     private String condition(int freeSlots) {
-        if (guard.fence().isPresent()) {
+        if (fencing.fence().isPresent()) {
             return HostConditions.FENCED;
         }
         if (host.isDiskStalled()) {

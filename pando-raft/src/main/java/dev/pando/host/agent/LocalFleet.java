@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalFleet {
     private final FleetHost.Resources resources;
     private final Enrolment enrolment;
-    private final HostGuard guard;
+    private final HostFencing fencing;
 
     /** Null unless the replica of the metadata group is running. Read by any thread. */
     private volatile @Nullable Attachment attachment;
@@ -34,10 +34,10 @@ final class LocalFleet {
     /** The components that last as long as one running replica of the metadata group. */
     record Attachment(LocalMember replica, MetadataGroup group, Reconciler reconciler) {}
 
-    LocalFleet(FleetHost.Resources resources, Enrolment enrolment, HostGuard guard) {
+    LocalFleet(FleetHost.Resources resources, Enrolment enrolment, HostFencing fencing) {
         this.resources = resources;
         this.enrolment = enrolment;
-        this.guard = guard;
+        this.fencing = fencing;
     }
 
     void onRoundFailed(String problem) {
@@ -95,8 +95,8 @@ final class LocalFleet {
 
     /** Returns why the host is not enrolled; empty if it is, or is standalone. */
     String whyNotEnrolled() {
-        if (guard.fence().isPresent()) {
-            return guard.fence().orElseThrow().explain(resources.address());
+        if (fencing.fence().isPresent()) {
+            return fencing.fence().orElseThrow().explain(resources.address());
         }
         Attachment attached = attachment;
         if (attached == null || !state().lineage().id().equals(enrolment.fleet())) {

@@ -22,8 +22,9 @@ final class RecoveryCounts {
     private RecoveryCounts() {}
 
     /** @param replicas the host's replicas, without that of the metadata group */
-    static HostStatus.RecoveryState of(FleetHost host, HostGuard guard, Metadata state, List<ReplicaView> replicas) {
-        boolean isHostFenced = guard.fence().isPresent();
+    static HostStatus.RecoveryState of(
+            FleetHost host, HostFencing fencing, HostAlarm hostAlarm, Metadata state, List<ReplicaView> replicas) {
+        boolean isHostFenced = fencing.fence().isPresent();
         // A fenced replica is listed as stopped, with the reason for the fence as its problem.
         List<Standing.Kind> fenced = replicas.stream()
                 .filter(replica -> replica.state() == HostedGroup.State.STOPPED
@@ -53,6 +54,6 @@ final class RecoveryCounts {
                 (int) conflicts,
                 trash.size(),
                 trashBytes,
-                guard.alarm().isPresent());
+                hostAlarm.current().isPresent());
     }
 }

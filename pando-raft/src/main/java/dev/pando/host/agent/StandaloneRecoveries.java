@@ -39,7 +39,8 @@ import java.util.function.Supplier;
 final class StandaloneRecoveries {
     private final FleetHost host;
     private final FleetHost.Resources resources;
-    private final HostGuard guard;
+    private final HostAlarm hostAlarm;
+    private final DeclarationStore declarations;
     private final HostCalls calls;
     private final Async async;
     private final Supplier<HostInfo> self;
@@ -50,12 +51,21 @@ final class StandaloneRecoveries {
     /** A cluster that was recovered on this host. */
     private record Recovered(Request.Successor successor, Ancestry ancestry, boolean isGivenUp) {}
 
-    StandaloneRecoveries(HostGuard guard, HostCalls calls, Supplier<HostInfo> self, Supplier<Metadata> metadata) {
-        this.host = guard.host();
-        this.resources = guard.resources();
-        this.guard = guard;
+    StandaloneRecoveries(
+            FleetHost host,
+            FleetHost.Resources resources,
+            Async async,
+            HostAlarm hostAlarm,
+            DeclarationStore declarations,
+            HostCalls calls,
+            Supplier<HostInfo> self,
+            Supplier<Metadata> metadata) {
+        this.host = host;
+        this.resources = resources;
+        this.hostAlarm = hostAlarm;
+        this.declarations = declarations;
         this.calls = calls;
-        this.async = guard.async();
+        this.async = async;
         this.self = self;
         this.metadata = metadata;
     }
@@ -86,7 +96,7 @@ final class StandaloneRecoveries {
     }
 
     private List<Recovered> recovered() {
-        Set<ClusterId> givenUp = Set.copyOf(guard.declaration().givenUp());
+        Set<ClusterId> givenUp = Set.copyOf(declarations.current().givenUp());
         List<Recovered> recovered = new ArrayList<>();
         for (ReplicaView replica : host.views()) {
             Ancestry ancestry = host.ancestryOf(replica.group());
@@ -194,7 +204,7 @@ final class StandaloneRecoveries {
     }
 
     private void raise(boolean isNewSide, String otherHost, List<String> otherSide) {
-        guard.raise(new HostConflict(RECOVERED, isNewSide, otherHost, ClusterId.UNKNOWN, otherSide));
+        hostAlarm.raise(new HostConflict(RECOVERED, isNewSide, otherHost, ClusterId.UNKNOWN, otherSide));
     }
 
     /** Handles {@link Request.Introduce}, which a successor's host sends when it has found its original here. */
@@ -211,7 +221,7 @@ final class StandaloneRecoveries {
                 .filter(each -> !formerHostsOf(each).isEmpty())
                 .flatMap(each -> each.successor().predecessors().stream())
                 .toList();
-        guard.giveUp(predecessors, /* overruledMs= */ 0);
+        declarations.giveUp(predecessors, /* overruledMs= */ 0);
         announce();
         return true;
     }
@@ -233,7 +243,7 @@ final class StandaloneRecoveries {
         if (original == null || news.isEmpty() || hasFleet()) {
             return supersede(news);
         }
-        if (guard.alarm().isPresent()) {
+        if (hostAlarm.current().isPresent()) {
             return completedFuture(false);
         }
         // A cloned machine keeps its name, so this host may reach the original under the sender's address.
@@ -254,7 +264,7 @@ final class StandaloneRecoveries {
         List<Request.Successor> news =
                 successors.stream().filter(this::hasPredecessor).toList();
         if (!news.isEmpty()) {
-            guard.endAlarm();
+            hostAlarm.end();
         }
         return Async.succeeds(Async.forAll(news, this::fencePredecessor));
     }
