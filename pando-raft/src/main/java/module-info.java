@@ -65,6 +65,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.runtime.bootstrap to
             dev.pando.testkit;
+    exports dev.pando.runtime.offline to
+            dev.pando.testkit;
     exports dev.pando.runtime.env to
             dev.pando.testkit;
     exports dev.pando.host.runtime to

@@ -63,9 +63,11 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("recovery", "peer");
         usesBaseAnd("repair", "peer", "snapshot", "statemachine", "divergence", "recovery");
         usesBaseAnd("quiescence");
+        usesAllAbove("authorization");
         usesAllAbove("node");
         usesAllAbove("local");
         usesAllAbove("bootstrap");
+        usesAllAbove("offline");
     }
 
     private static void usesAllAbove(String layer) {
@@ -112,6 +114,37 @@ final class RuntimeArchitectureTest {
                 .map(Dependency::getDescription)
                 .toList();
         assertThat(violations).isEmpty();
+    }
+
+    @Test
+    void onlyTheListedClassesUseTheWholeNode() {
+        Stream<String> users = CLASSES.get(RUNTIME + "node.NodeComponents").getDirectDependenciesToSelf().stream()
+                .map(dependency -> dependency.getOriginClass().getName())
+                .map(name -> name.replace(RUNTIME, "").replaceFirst("[$].*", ""));
+
+        assertThat(users.distinct())
+                .as("a component receives its collaborators, or a small interface for one that is created later")
+                .containsExactlyInAnyOrder(
+                        "bootstrap.InitialCheckpoint",
+                        "bootstrap.MemberBootstrap",
+                        "bootstrap.MemberShutdown",
+                        "local.LocalLog",
+                        "local.LocalMember",
+                        "local.LocalSessions",
+                        "node.ClusterSurvey",
+                        "node.CommitPipeline",
+                        "node.Component",
+                        "node.ConnectionAcceptor",
+                        "node.LeaderRequestRouter",
+                        "node.NodeComponents",
+                        "node.PacketRouter",
+                        "node.PeerWiring",
+                        "node.QuiescingNode",
+                        "node.RaftNode",
+                        "node.SessionProxy",
+                        "node.SessionWiring",
+                        "node.StateChangeNotifier",
+                        "node.StatusPublisher");
     }
 
     /** Returns the index of a type's package in {@link #STATE_MACHINE_PACKAGES}, or -1. */

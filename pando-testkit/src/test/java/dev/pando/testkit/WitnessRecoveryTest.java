@@ -9,7 +9,7 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
-import dev.pando.runtime.bootstrap.OfflineBackup;
+import dev.pando.runtime.offline.OfflineBackup;
 import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.testkit.inprocess.InProcessNetwork;
 import java.io.IOException;

@@ -42,7 +42,7 @@ final class ClusterRecoveryMutants {
             mutant(
                     "recovery-clone-keeps-its-descent",
                     "A clone polls the old addresses, and displaces the members there.",
-                    RAFT.edit("runtime/bootstrap/LocalRecovery", "if (isClone) {", "if (false) {")),
+                    RAFT.edit("runtime/offline/LocalRecovery", "if (isClone) {", "if (false) {")),
             mutant(
                     "recovery-giving-up-is-not-spread",
                     "Only the member that the operator has asked, and its leader, give up the old cluster.",
@@ -64,7 +64,7 @@ final class ClusterRecoveryMutants {
             mutant(
                     "recovery-rejects-displaced-data",
                     "The data of a displaced member cannot be recovered.",
-                    RAFT.edit("runtime/bootstrap/LocalRecovery", " && !identity.isDisplaced()", "")),
+                    RAFT.edit("runtime/offline/LocalRecovery", " && !identity.isDisplaced()", "")),
             mutant(
                     "recovery-stop-has-no-remedy",
                     "A displaced member names no remedy.",

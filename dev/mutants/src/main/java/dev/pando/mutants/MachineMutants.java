@@ -41,7 +41,7 @@ final class MachineMutants {
             Mutant.of(
                     "failed-leave-ends-session",
                     "A member that fails to leave has already removed what its session holds.",
-                    RAFT.edit("runtime/node/CallWindDown", "components.lifecycle.isClosing()", "true")),
+                    RAFT.edit("runtime/node/CallWindDown", "owner.isClosing()", "true")),
             Mutant.of(
                     "close-waits-behind-slow-query",
                     "A closing member gives up on its commands, instead of on the slow query that holds them up.",

@@ -13,22 +13,22 @@ final class MemberAccessMutants {
                     "access-stated-name-is-authorized",
                     "A member authorizes the name that a client states, not the state machine that the id selects.",
                     RAFT.edit(
-                            "runtime/node/RequestRoles",
+                            "runtime/authorization/RequestRoles",
                             "return name;",
                             "return target == null ? name : target.name();")),
             Mutant.of(
                     "access-batch-needs-its-last-role",
                     "Only the last command of a batch is authorized.",
                     RAFT.edit(
-                            "runtime/node/RequestRoles",
+                            "runtime/authorization/RequestRoles",
                             "highest = role.includes(highest) ? role : highest;",
                             "highest = role;")),
             Mutant.of(
                     "access-denied-tail-continues",
                     "A tail continues after its caller has been sent the denial.",
-                    RAFT.edit("runtime/node/OpenClientRequests", "end(connection, request);", "")),
+                    RAFT.edit("runtime/authorization/OpenClientRequests", "end(connection, request);", "")),
             Mutant.of(
                     "access-status-quotes-other-teams",
                     "A status shows halt messages to a caller that may not read their state machine.",
-                    RAFT.edit("runtime/node/StatusRedaction", "mayRead.test(Authorizer.ALL)", "true")));
+                    RAFT.edit("runtime/authorization/StatusRedaction", "mayRead.test(Authorizer.ALL)", "true")));
 }

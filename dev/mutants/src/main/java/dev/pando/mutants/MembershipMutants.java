@@ -223,7 +223,7 @@ final class MembershipMutants {
             Mutant.of(
                     "s10-recovery-changes-the-log-first",
                     "Recovery writes the single-member configuration before the new cluster id.",
-                    RAFT.edit("runtime/bootstrap/LocalRecovery", """
+                    RAFT.edit("runtime/offline/LocalRecovery", """
                             directory.save(recoveredIdentity(cluster, lostAddresses));
                             advance.writeTo(store);
                             store.write(List.of(singleMemberWrite(store, cluster)));

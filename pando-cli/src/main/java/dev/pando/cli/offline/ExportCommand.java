@@ -6,7 +6,7 @@ import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.runtime.bootstrap.OfflineBackup;
+import dev.pando.runtime.offline.OfflineBackup;
 import dev.pando.storage.offline.OfflineDirectory;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.runtime.bootstrap.HostDeclarations.Clone;
+import dev.pando.runtime.offline.HostDeclarations.Clone;
 import java.io.PrintStream;
 
 /** Prints what {@code pando recover --clone} has done, or would do, to a host's data directory. */

@@ -8,7 +8,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
-import dev.pando.runtime.bootstrap.DuplicateOverride;
+import dev.pando.runtime.offline.DuplicateOverride;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.offline.OfflineDirectory;

@@ -3,7 +3,9 @@ package dev.pando.runtime.local;
 import dev.pando.Member;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.node.NodeComponents;
+import dev.pando.runtime.membership.MembershipLifecycle;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.node.StatusPublisher;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
@@ -14,25 +16,33 @@ import java.util.concurrent.ThreadFactory;
  */
 final class LeaderTasks {
     private final NodeContext node;
-    private final NodeComponents components;
+    private final NodeMonitor monitor;
+    private final MembershipLifecycle lifecycle;
+    private final StatusPublisher statusPublisher;
     private final BlockingGuard guard;
     private final Set<LeaderTaskRunner> runners = ConcurrentHashMap.newKeySet();
 
     /** The term in which the tasks run; 0 if there is none. Belongs to the node's loop. */
     private long term;
 
-    LeaderTasks(NodeContext node, NodeComponents components, BlockingGuard guard) {
+    LeaderTasks(
+            NodeContext node,
+            NodeMonitor monitor,
+            MembershipLifecycle lifecycle,
+            StatusPublisher statusPublisher,
+            BlockingGuard guard) {
         this.node = node;
-        this.components = components;
+        this.monitor = monitor;
+        this.lifecycle = lifecycle;
+        this.statusPublisher = statusPublisher;
         this.guard = guard;
     }
 
     Member.Subscription add(String name, Member.LeaderTask task, ThreadFactory threads) {
-        LeaderTaskRunner runner =
-                new LeaderTaskRunner(node, components.monitor, components.lifecycle::isStopping, threads, name, task);
+        LeaderTaskRunner runner = new LeaderTaskRunner(node, monitor, lifecycle::isStopping, threads, name, task);
         runners.add(runner);
         node.executeUnlessStopped(() -> {
-            components.statusPublisher.observeLeadership(this::update);
+            statusPublisher.observeLeadership(this::update);
             runner.lead(term);
         });
         return () -> remove(runner);
@@ -53,7 +63,7 @@ final class LeaderTasks {
 
     /** A member that is closing or leaving rejects the tasks' calls. If its leave fails, the tasks start again. */
     private void update(long ledTerm) {
-        long newTerm = components.lifecycle.isStopping() ? 0 : ledTerm;
+        long newTerm = lifecycle.isStopping() ? 0 : ledTerm;
         if (newTerm != term) {
             term = newTerm;
             runners.forEach(runner -> runner.lead(newTerm));

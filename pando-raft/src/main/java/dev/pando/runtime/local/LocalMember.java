@@ -94,10 +94,12 @@ public final class LocalMember implements Member, AccessControlled {
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
         this.waiters = PendingCalls.until(this.closed);
-        this.tasks = new LeaderTasks(node, components, loops.guard);
+        this.tasks = new LeaderTasks(
+                node, components.monitor, components.lifecycle, components.statusPublisher, loops.guard);
         this.attributeReads = new LeaderAttributeReads(node, components.requests);
         this.taskThreads = resources.environment().taskThreads();
-        this.closer = new MemberCloser(node, components, resources, this.closed, waiters, tasks);
+        this.closer = new MemberCloser(
+                node, components.lifecycle, components.machines, resources, this.closed, waiters, tasks);
         this.halts = new HaltCalls(node, components.skips, loops, closer);
         this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {

@@ -16,7 +16,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.node.CallWindDown;
-import dev.pando.runtime.node.NodeComponents;
+import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -39,7 +39,8 @@ final class MemberCloser {
     private static final long LAST_CHECKPOINT_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final NodeContext node;
-    private final NodeComponents components;
+    private final MembershipLifecycle lifecycle;
+    private final @Nullable StateMachineRunner machines;
     private final MemberLoops loops;
     /** Completes when the member has stopped; exceptionally if a failure stopped it. */
     private final CompletableFuture<Void> closed;
@@ -50,13 +51,15 @@ final class MemberCloser {
 
     MemberCloser(
             NodeContext node,
-            NodeComponents components,
+            MembershipLifecycle lifecycle,
+            @Nullable StateMachineRunner machines,
             NodeResources resources,
             CompletableFuture<Void> closed,
             PendingCalls waiters,
             LeaderTasks tasks) {
         this.node = node;
-        this.components = components;
+        this.lifecycle = lifecycle;
+        this.machines = machines;
         this.loops = resources.loops();
         this.closed = closed;
         this.waiters = waiters;
@@ -69,7 +72,7 @@ final class MemberCloser {
     }
 
     private boolean isStuck() {
-        return components.machines != null && components.machines.stuck().problem() != null;
+        return machines != null && machines.stuck().problem() != null;
     }
 
     /** See {@link ShutdownWatch#stopped}. */
@@ -113,7 +116,7 @@ final class MemberCloser {
     }
 
     private void startLeaving(CompletableFuture<Void> left) {
-        components.lifecycle.leave().whenComplete((done, failure) -> {
+        lifecycle.leave().whenComplete((done, failure) -> {
             if (failure != null) {
                 left.completeExceptionally(failure);
             }
@@ -123,13 +126,12 @@ final class MemberCloser {
     /** @param blocked describes the application code that keeps the member from stopping; null if it has stopped */
     private void failIfBlocked(CompletableFuture<Void> left, @Nullable Throwable blocked) {
         if (blocked != null) {
-            String outcome = components.lifecycle.hasLeft() ? "The member has left its cluster. " : "";
+            String outcome = lifecycle.hasLeft() ? "The member has left its cluster. " : "";
             left.completeExceptionally(new OutcomeUnknownException(outcome + Failures.messageOf(blocked)));
         }
     }
 
     private void completeAfterStop(CompletableFuture<Void> left, @Nullable Throwable cause) {
-        MembershipLifecycle lifecycle = components.lifecycle;
         if (lifecycle.hasLeft()) {
             left.complete(null);
         } else if (lifecycle.hasAskedToLeave()) {
@@ -170,7 +172,7 @@ final class MemberCloser {
     /** Returns a future that completes when the accepted calls have finished, or never if the member has stopped. */
     private CompletableFuture<Void> finishCalls() {
         CompletableFuture<Void> finished = new CompletableFuture<>();
-        node.loop().execute(() -> components.lifecycle.beginClosing().thenRun(() -> finished.complete(null)));
+        node.loop().execute(() -> lifecycle.beginClosing().thenRun(() -> finished.complete(null)));
         return finished;
     }
 
@@ -181,8 +183,8 @@ final class MemberCloser {
     }
 
     private void leaveAndStop() {
-        node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), components.lifecycle::stopGracefully);
-        leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
+        node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), lifecycle::stopGracefully);
+        leaveAsync().whenComplete((left, failure) -> node.loop().execute(lifecycle::stopGracefully));
     }
 
     private long leaveTimeoutMs() {
@@ -196,7 +198,7 @@ final class MemberCloser {
             CompletableFuture<Void> left = leaveAsync();
             Interrupts.runUninterruptibly(() -> await(left, limitMs, "Leaving the cluster timed out."));
         } catch (RaftException e) {
-            if (components.lifecycle.hasLeft()) {
+            if (lifecycle.hasLeft()) {
                 return; // only the shutdown is delayed
             }
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
@@ -214,15 +216,15 @@ final class MemberCloser {
     private void checkpointAndStop() {
         CompletableFuture<?> checkpoint = takeLastCheckpoint();
         cancelAfter(checkpoint, LAST_CHECKPOINT_TIMEOUT_NANOS);
-        checkpoint.whenComplete((result, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
+        checkpoint.whenComplete((result, failure) -> node.loop().execute(lifecycle::stopGracefully));
     }
 
     /** Saves the state machines' state, if that costs less than replaying the log at the next start. */
     private CompletableFuture<?> takeLastCheckpoint() {
-        if (components.machines == null || isStuck()) {
+        if (machines == null || isStuck()) {
             return completedFuture(true);
         }
-        return components.machines.snapshots().takeLastCheckpoint();
+        return machines.snapshots().takeLastCheckpoint();
     }
 
     private void cancelAfter(CompletableFuture<?> step, long timeoutNanos) {

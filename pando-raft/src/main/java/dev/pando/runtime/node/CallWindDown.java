@@ -1,9 +1,13 @@
 package dev.pando.runtime.node;
 
 import dev.pando.ClosedException;
+import dev.pando.runtime.append.AcceptedCalls;
+import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.log.AsyncLogWriter;
 import dev.pando.runtime.membership.WindDown;
 import dev.pando.runtime.session.Session;
+import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.query.RunningQueries;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +42,11 @@ public final class CallWindDown implements WindDown {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final NodeContext node;
-    private final NodeComponents components;
+    private final MemberSession memberSession;
+    private final AcceptedCalls acceptedCalls;
+    private final SessionTable sessions;
+    private final AsyncLogWriter writer;
+    private final Owner owner;
 
     /** Counted from the loss of the quorum, which may long precede the close. */
     private long ticksWithoutQuorum;
@@ -46,14 +54,36 @@ public final class CallWindDown implements WindDown {
     /** Null while the member accepts calls. */
     private @Nullable Attempt current;
 
-    CallWindDown(NodeContext node, NodeComponents components) {
+    /** What this class needs from the components that are created after it. */
+    interface Owner {
+        @Nullable StateMachineRunner machines();
+
+        boolean isChangingLeader();
+
+        boolean isClosing();
+
+        /** Releases what a session still holds in the state machines. */
+        CompletableFuture<?> cleanUpAfter(long session);
+    }
+
+    CallWindDown(
+            NodeContext node,
+            MemberSession memberSession,
+            AcceptedCalls acceptedCalls,
+            SessionTable sessions,
+            AsyncLogWriter writer,
+            Owner owner) {
         this.node = node;
-        this.components = components;
+        this.memberSession = memberSession;
+        this.acceptedCalls = acceptedCalls;
+        this.sessions = sessions;
+        this.writer = writer;
+        this.owner = owner;
     }
 
     void tick() {
         // During a leadership transfer the member stays ready, so the application still sends it calls.
-        boolean isReadyInTransfer = current == null && components.statusPublisher.isChangingLeader();
+        boolean isReadyInTransfer = current == null && owner.isChangingLeader();
         ticksWithoutQuorum = node.core().canCommit() || isReadyInTransfer ? 0 : ticksWithoutQuorum + 1;
     }
 
@@ -71,8 +101,8 @@ public final class CallWindDown implements WindDown {
     @Override
     public void cancel() {
         current = null;
-        components.memberSession.acceptAppends();
-        components.acceptedCalls.acceptRequests();
+        memberSession.acceptAppends();
+        acceptedCalls.acceptRequests();
     }
 
     private boolean hasLostQuorum() {
@@ -81,17 +111,17 @@ public final class CallWindDown implements WindDown {
     }
 
     private boolean areCallsFinished() {
-        boolean areAllCommitted = components.memberSession.isIdle() && components.acceptedCalls.isEmpty();
+        boolean areAllCommitted = memberSession.isIdle() && acceptedCalls.isEmpty();
         return (areAllCommitted || hasLostQuorum()) && areResultsApplied();
     }
 
     private boolean areResultsApplied() {
-        Session own = components.sessions.get(components.memberSession.id());
+        Session own = sessions.get(memberSession.id());
         return own == null || appliedIndex() >= own.lastIndex();
     }
 
     private long appliedIndex() {
-        StateMachineRunner machines = components.machines;
+        StateMachineRunner machines = owner.machines();
         return machines == null ? node.appliedIndex() : machines.progress().index();
     }
 
@@ -109,15 +139,15 @@ public final class CallWindDown implements WindDown {
         private boolean abandonsQueries;
 
         void rejectCalls(String rejection) {
-            components.acceptedCalls.rejectRequests(rejection);
-            await(() -> !components.acceptedCalls.isQueueingBatch() || hasLostQuorum(), () -> {
-                components.memberSession.rejectAppends(rejection);
+            acceptedCalls.rejectRequests(rejection);
+            await(() -> !acceptedCalls.isQueueingBatch() || hasLostQuorum(), () -> {
+                memberSession.rejectAppends(rejection);
                 finishCalls();
             });
         }
 
         private void finishCalls() {
-            StateMachineRunner machines = components.machines;
+            StateMachineRunner machines = owner.machines();
             if (machines == null) {
                 await(CallWindDown.this::areCallsFinished, this::persist);
                 return;
@@ -131,8 +161,8 @@ public final class CallWindDown implements WindDown {
          * leaves may keep running with its session, so the leader cleans that up after the removal.
          */
         private void cleanUp(CompletableFuture<?> abandoned) {
-            CompletableFuture<?> ended = components.lifecycle.isClosing()
-                    ? components.sessionCleanup.submitFor(components.memberSession.id())
+            CompletableFuture<?> ended = owner.isClosing()
+                    ? owner.cleanUpAfter(memberSession.id())
                     : CompletableFuture.completedFuture(true);
             long deadlineNanos = node.loop().nanoTime() + node.config().electionTimeoutNanos();
             BooleanSupplier isDone = () -> abandoned.isDone() && ended.isDone();
@@ -142,9 +172,7 @@ public final class CallWindDown implements WindDown {
 
         private void persist() {
             long committed = node.commitIndex();
-            await(
-                    () -> node.core().durableIndex() >= committed || components.writer.awaitsSpace(),
-                    () -> finished.complete(null));
+            await(() -> node.core().durableIndex() >= committed || writer.awaitsSpace(), () -> finished.complete(null));
         }
 
         private void await(BooleanSupplier condition, Runnable next) {
@@ -172,8 +200,8 @@ public final class CallWindDown implements WindDown {
 
         /** A read can fail without harm, whereas the outcome of a command would be unknown. */
         private void abandonBlockingQuery(long nowNanos) {
-            StateMachineRunner machines = components.machines;
-            boolean areCommandsWaiting = !components.memberSession.isIdle() || !areResultsApplied();
+            StateMachineRunner machines = owner.machines();
+            boolean areCommandsWaiting = !memberSession.isIdle() || !areResultsApplied();
             if (machines == null || !areCommandsWaiting) {
                 return;
             }
@@ -192,7 +220,7 @@ public final class CallWindDown implements WindDown {
 
         /** A member that has abandoned a query may count as stuck until the next tick, so only time limits the wait. */
         private boolean isStuck() {
-            StateMachineRunner machines = components.machines;
+            StateMachineRunner machines = owner.machines();
             return !abandonsQueries && machines != null && machines.stuck().problem() != null;
         }
 

@@ -1,6 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.core.membership.Server;
+import dev.pando.runtime.authorization.ClientRules;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;

@@ -9,6 +9,8 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.channel.ClientShare;
 import dev.pando.internal.channel.ClientShare.Resource;
+import dev.pando.runtime.authorization.ClientCaller;
+import dev.pando.runtime.authorization.RemotePrincipal;
 import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.recovery.RecoveryGuard;

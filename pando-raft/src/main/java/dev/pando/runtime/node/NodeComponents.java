@@ -70,6 +70,7 @@ import dev.pando.status.PeerReport;
 import dev.pando.storage.LogStore;
 import dev.pando.transport.Packet;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,7 +178,6 @@ public final class NodeComponents {
         dispatcher = new EntryDispatcher(
                 loops.callbacks, store, node.budgets().caches(), loops::readFailed, loops::callbackFailed);
         catchUps = new CatchUpLimiter(node, node.core()::followers, node::load);
-        memory = new ReplicaMemory(node.core(), this, node.budgets());
         writer = new AsyncLogWriter(
                 loops.node,
                 loops.writer,
@@ -196,7 +196,6 @@ public final class NodeComponents {
         versions = new MachineVersions(node, registry, registrations, activation, peers);
         catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
         voterChecks = new VoterChecks(node, health, alarm::isOutvoted);
-        readiness = new ReadinessCheck(node, this);
         level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog);
         validator =
                 new CommandValidator(node, registry, registrations, usage, health, level, versions, loops.codecCalls);
@@ -224,7 +223,7 @@ public final class NodeComponents {
         unresponsiveMembers = new UnresponsiveMemberRemover(
                 node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());
         acceptedCalls = new AcceptedCalls(loops.callbacks);
-        windDown = new CallWindDown(node, this);
+        windDown = new CallWindDown(node, memberSession, acceptedCalls, sessions, writer, new WindDownOwner());
         lifecycle = new MembershipLifecycle(
                 node, resources, memberSession, windDown, requests, peers, level, dialer, seedGate, health);
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
@@ -248,6 +247,7 @@ public final class NodeComponents {
         if (machines != null) {
             incarnations.onConnected(machines.halts().runObserver(loops.machines));
         }
+        memory = new ReplicaMemory(node.core(), writer, dispatcher, memberSession, monitor, machines, node.budgets());
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         witnessHandover = config.isWitness() ? new WitnessHandover(node, peers, health) : null;
         witnessCompaction = config.isWitness()
@@ -265,7 +265,9 @@ public final class NodeComponents {
         divergence = machines == null
                 ? null
                 : new DivergenceDetector(
-                        node, resources, peers, monitor, machines, alarm, otherVoters, readiness::hasCaughtUpOnce);
+                        node, resources, peers, monitor, machines, alarm, otherVoters, this::hasCaughtUpOnce);
+        readiness =
+                new ReadinessCheck(node, lifecycle, health, writer, peers, poller, otherVoters, machines, divergence);
         stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
         alarmRequests = new AlarmRequests(
                 node, peers, poller, health, requests, alarm, conflictAlarm, machines, () -> pushReport(node));
@@ -304,6 +306,10 @@ public final class NodeComponents {
         return divergence != null && divergence.isReplaying();
     }
 
+    private boolean hasCaughtUpOnce() {
+        return readiness.hasCaughtUpOnce();
+    }
+
     private void pushReport(NodeContext node) {
         Packet status = statusPublisher.statusReply(StatusPoller.PING_ID);
         node.configuration().servers().forEach(server -> peers.sendInbound(server.id(), status));
@@ -337,5 +343,27 @@ public final class NodeComponents {
     /** Followers with faster disks can commit an entry before the leader's own write ends. */
     private long syncNanos() {
         return Math.min(writer.latestWriteNanos(), monitor.commitTimes().latestNanos());
+    }
+
+    private final class WindDownOwner implements CallWindDown.Owner {
+        @Override
+        public @Nullable StateMachineRunner machines() {
+            return machines;
+        }
+
+        @Override
+        public boolean isChangingLeader() {
+            return statusPublisher.isChangingLeader();
+        }
+
+        @Override
+        public boolean isClosing() {
+            return lifecycle.isClosing();
+        }
+
+        @Override
+        public CompletableFuture<?> cleanUpAfter(long session) {
+            return sessionCleanup.submitFor(session);
+        }
     }
 }

@@ -5,10 +5,18 @@ import dev.pando.core.RaftCore;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.divergence.DivergenceDetector;
+import dev.pando.runtime.divergence.OtherVoters;
+import dev.pando.runtime.health.ClusterHealth;
+import dev.pando.runtime.log.AsyncLogWriter;
+import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.metrics.CatchUpTracker;
+import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the member can serve now. The node's event loop contributes what only it can see, on each tick and
@@ -30,7 +38,14 @@ final class ReadinessCheck {
                     + " the alarm in the status says what to do.");
 
     private final NodeContext node;
-    private final NodeComponents components;
+    private final MembershipLifecycle lifecycle;
+    private final ClusterHealth health;
+    private final AsyncLogWriter writer;
+    private final PeerConnections peers;
+    private final StatusPoller poller;
+    private final OtherVoters otherVoters;
+    private final @Nullable StateMachineRunner machines;
+    private final @Nullable DivergenceDetector divergence;
     private final long toleratedNanos;
     private final CatchUpTracker catchUp;
 
@@ -58,9 +73,25 @@ final class ReadinessCheck {
         }
     }
 
-    ReadinessCheck(NodeContext node, NodeComponents components) {
+    ReadinessCheck(
+            NodeContext node,
+            MembershipLifecycle lifecycle,
+            ClusterHealth health,
+            AsyncLogWriter writer,
+            PeerConnections peers,
+            StatusPoller poller,
+            OtherVoters otherVoters,
+            @Nullable StateMachineRunner machines,
+            @Nullable DivergenceDetector divergence) {
         this.node = node;
-        this.components = components;
+        this.lifecycle = lifecycle;
+        this.health = health;
+        this.writer = writer;
+        this.peers = peers;
+        this.poller = poller;
+        this.otherVoters = otherVoters;
+        this.machines = machines;
+        this.divergence = divergence;
         this.toleratedNanos =
                 Math.max(MIN_TOLERATED_NANOS, TOLERATED_TIMEOUTS * node.config().electionTimeoutNanos());
         this.catchUp = new CatchUpTracker(toleratedNanos);
@@ -96,12 +127,12 @@ final class ReadinessCheck {
             catchUp.reset();
         }
         long aloneSinceNanos = aloneSinceNanos();
-        boolean leavesToLeader = aloneSinceNanos != NEVER && components.otherVoters.isLeaderReplaying();
+        boolean leavesToLeader = aloneSinceNanos != NEVER && otherVoters.isLeaderReplaying();
         loopState = new LoopState(readiness, catchUp.requiredIndex(), aloneSinceNanos, leavesToLeader);
     }
 
     private long aloneSinceNanos() {
-        if (!isContradicted() || components.otherVoters.mayConfirmedVoterServe()) {
+        if (!isContradicted() || otherVoters.mayConfirmedVoterServe()) {
             return NEVER;
         }
         return Math.min(loopState.aloneSinceNanos, node.loop().nanoTime());
@@ -112,17 +143,21 @@ final class ReadinessCheck {
      * leader it keeps them, so that they learn why the cluster cannot commit. Called on the node's event loop.
      */
     boolean isSteppingAside() {
-        if (!components.isReplaying() || node.core().leader() == null) {
+        if (!isReplaying() || node.core().leader() == null) {
             return false;
         }
         if (isContradicted()) {
             return !isLastResort(loopState);
         }
-        return components.otherVoters.mayConfirmedVoterServe() || components.otherVoters.isLeaderReplaying();
+        return otherVoters.mayConfirmedVoterServe() || otherVoters.isLeaderReplaying();
     }
 
     private boolean isContradicted() {
-        return components.divergence != null && components.divergence.isContradicted();
+        return divergence != null && divergence.isContradicted();
+    }
+
+    private boolean isReplaying() {
+        return divergence != null && divergence.isReplaying();
     }
 
     /**
@@ -130,7 +165,7 @@ final class ReadinessCheck {
      * release left to protect. Called by any thread.
      */
     boolean holdsUpRollout() {
-        return components.isReplaying() && !isAlone(loopState);
+        return isReplaying() && !isAlone(loopState);
     }
 
     /** Called on the node's event loop. No update follows. */
@@ -145,8 +180,7 @@ final class ReadinessCheck {
      */
     Readiness readiness(long appliedIndex) {
         LoopState seen = loopState;
-        StateMachineRunner machines = components.machines;
-        Readiness halt = components.health.halt();
+        Readiness halt = health.halt();
         if (halt != null && seen.readiness.state() != Readiness.State.STOPPED) {
             return halt;
         }
@@ -167,7 +201,7 @@ final class ReadinessCheck {
                     "This member is catching up: it has applied the log up to entry " + applied + " of "
                             + seen.requiredIndex + ".");
         }
-        return components.isReplaying() && !isLastResort(seen) ? UNCONFIRMED : Readiness.READY;
+        return isReplaying() && !isLastResort(seen) ? UNCONFIRMED : Readiness.READY;
     }
 
     /** If all voters are replaying, the leader is the one that serves, so that they need not agree on a choice. */
@@ -185,22 +219,22 @@ final class ReadinessCheck {
         if (firstCommitIndex == Long.MAX_VALUE && node.core().canCommit() && node.hasAppliedOwnTerm()) {
             firstCommitIndex = clusterCommitIndex();
         }
-        if (components.machines != null && components.machines.progress().index() >= firstCommitIndex) {
+        if (machines != null && machines.progress().index() >= firstCommitIndex) {
             firstCommitIndex = 0;
         }
         return firstCommitIndex == 0;
     }
 
     private Readiness checkNode(String obstacle) {
-        if (components.lifecycle.isStopping()) {
+        if (lifecycle.isStopping()) {
             return new Readiness(Readiness.State.STOPPED, "The member is closing or leaving its cluster.");
         }
-        Readiness problem = components.health.problem();
+        Readiness problem = health.problem();
         if (problem != null
                 && problem.state() == Readiness.State.DISK_UNWRITABLE) { // the caller checks for a halt itself
             return problem;
         }
-        if (components.writer.waitingNanos() > toleratedNanos) {
+        if (writer.waitingNanos() > toleratedNanos) {
             return new Readiness(
                     Readiness.State.DISK_UNWRITABLE, "A write to this member's disk is stalled. Check the disk.");
         }
@@ -210,11 +244,11 @@ final class ReadinessCheck {
         MemberId leader = node.core().leader();
         if (leader != null
                 && !node.isLeader()
-                && (!components.peers.isOpen(leader) || components.poller.unansweredNanos() > toleratedNanos)) {
+                && (!peers.isOpen(leader) || poller.unansweredNanos() > toleratedNanos)) {
             return new Readiness(
                     Readiness.State.NO_QUORUM, "This member cannot reach the leader, " + leader.brief() + ".");
         }
-        return Objects.requireNonNullElse(components.health.stuck(), Readiness.READY);
+        return Objects.requireNonNullElse(health.stuck(), Readiness.READY);
     }
 
     /**
@@ -223,7 +257,6 @@ final class ReadinessCheck {
      * until this member has first caught up, because all members may be replaying their logs after a restart.
      */
     private long sharedBacklog() {
-        StateMachineRunner machines = components.machines;
         if (machines == null || !hasCaughtUpOnce()) {
             return 0;
         }
@@ -231,12 +264,11 @@ final class ReadinessCheck {
         if (ownBacklog <= 0) {
             return 0;
         }
-        long othersBacklog = components.health.smallestBacklogOfOthers().orElse(node.isLeader() ? ownBacklog : 0);
+        long othersBacklog = health.smallestBacklogOfOthers().orElse(node.isLeader() ? ownBacklog : 0);
         return Math.min(ownBacklog, othersBacklog);
     }
 
     private long applied(long nodeApplied) {
-        StateMachineRunner machines = components.machines;
         return machines == null ? nodeApplied : Math.min(nodeApplied, machines.appliedIndex());
     }
 

@@ -1,7 +1,13 @@
 package dev.pando.runtime.node;
 
 import dev.pando.core.RaftCore;
+import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.env.ReplicaBudgets;
+import dev.pando.runtime.log.AsyncLogWriter;
+import dev.pando.runtime.log.EntryDispatcher;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the entries that a member holds in memory within the budgets of its process. Runs on the node's loop.
@@ -14,16 +20,31 @@ final class ReplicaMemory {
     private static final int SINGLE_ACKNOWLEDGED_DIVISOR = 8;
 
     private final RaftCore core;
-    private final NodeComponents components;
+    private final AsyncLogWriter writer;
+    private final EntryDispatcher dispatcher;
+    private final MemberSession memberSession;
+    private final NodeMonitor monitor;
+    private final @Nullable StateMachineRunner machines;
     private final ReplicaBudgets budgets;
 
     // As last reported to the budgets.
     private long cachedBytes;
     private long backlogBytes;
 
-    ReplicaMemory(RaftCore core, NodeComponents components, ReplicaBudgets budgets) {
+    ReplicaMemory(
+            RaftCore core,
+            AsyncLogWriter writer,
+            EntryDispatcher dispatcher,
+            MemberSession memberSession,
+            NodeMonitor monitor,
+            @Nullable StateMachineRunner machines,
+            ReplicaBudgets budgets) {
         this.core = core;
-        this.components = components;
+        this.writer = writer;
+        this.dispatcher = dispatcher;
+        this.memberSession = memberSession;
+        this.monitor = monitor;
+        this.machines = machines;
         this.budgets = budgets;
     }
 
@@ -45,12 +66,12 @@ final class ReplicaMemory {
 
     /** Both ranges end with the last entry, so the larger contains the other. */
     private long backlog() {
-        return Math.max(components.writer.backlogBytes(), core.uncommittedBytes());
+        return Math.max(writer.backlogBytes(), core.uncommittedBytes());
     }
 
     /** Whether the entries that wait for the disk have used up the replica's share. */
     boolean isDiskBacklogFull() {
-        return components.writer.backlogBytes() > budgets.backlog().limit(Long.MAX_VALUE);
+        return writer.backlogBytes() > budgets.backlog().limit(Long.MAX_VALUE);
     }
 
     /** Whether the entries that wait for the disk or for a quorum have used up the replica's share. */
@@ -62,11 +83,11 @@ final class ReplicaMemory {
     void trim() {
         core.dropCache();
         report();
-        components.dispatcher.dropCache();
-        if (components.machines != null) {
-            components.machines.dropCache();
+        dispatcher.dropCache();
+        if (machines != null) {
+            machines.dropCache();
         }
-        components.memberSession.trim();
-        components.monitor.commitTimes().trim();
+        memberSession.trim();
+        monitor.commitTimes().trim();
     }
 }

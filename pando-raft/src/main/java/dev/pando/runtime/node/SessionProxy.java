@@ -9,6 +9,7 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.ResultChunks;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.authorization.RemotePrincipal;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Connection;

@@ -16,6 +16,7 @@ import dev.pando.core.RaftCore;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
+import dev.pando.runtime.authorization.StatusRedaction;
 import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.Notifier;

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.Peer;
 import dev.pando.internal.loop.Async;
-import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.runtime.offline.HostRecovery;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.List;
 import java.util.Set;

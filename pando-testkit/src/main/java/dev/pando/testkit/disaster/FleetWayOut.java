@@ -5,7 +5,7 @@ import static dev.pando.testkit.disaster.FleetSite.SECOND;
 import dev.pando.GroupListing;
 import dev.pando.Trouble;
 import dev.pando.internal.loop.Async;
-import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.runtime.offline.HostRecovery;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.situation.Situation;
 import java.util.ArrayList;

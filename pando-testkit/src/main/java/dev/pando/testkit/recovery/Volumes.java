@@ -1,8 +1,8 @@
 package dev.pando.testkit.recovery;
 
 import dev.pando.Status;
-import dev.pando.runtime.bootstrap.DuplicateOverride;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.offline.DuplicateOverride;
 import dev.pando.testkit.situation.Situation;
 import java.io.IOException;
 import java.io.UncheckedIOException;

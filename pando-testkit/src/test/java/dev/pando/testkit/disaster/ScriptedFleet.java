@@ -7,7 +7,7 @@ import dev.pando.GroupListing;
 import dev.pando.Trouble;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.runtime.bootstrap.HostRecovery;
+import dev.pando.runtime.offline.HostRecovery;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.InvalidDataException;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.bootstrap.DuplicateOverride;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.offline.DuplicateOverride;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

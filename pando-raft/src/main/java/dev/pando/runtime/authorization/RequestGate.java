@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import dev.pando.AccessRole;
 import dev.pando.access.AccessControl;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In this class, a null role or permission means that the codec failed to state the role. A denial is sent from here
  * and never reaches the Raft core, so it wakes no idle group. Runs on the node's loop.
  */
-final class RequestGate {
+public final class RequestGate {
     /** Replaces a sequence number in a rejection that applies to the whole packet. */
     private static final long WHOLE_PACKET = 0;
 
@@ -37,7 +37,7 @@ final class RequestGate {
     private final String group;
     private final RequestRoles roles;
 
-    RequestGate(NodeContext node, AccessControl access, String group, RequestRoles roles) {
+    public RequestGate(NodeContext node, AccessControl access, String group, RequestRoles roles) {
         this.node = node;
         this.access = access;
         this.group = group;
@@ -45,7 +45,7 @@ final class RequestGate {
     }
 
     /** Returns the packet to handle, or null if the client has been sent a rejection. The packet must have a rule. */
-    @Nullable Packet admit(ClientCaller client, Packet packet) {
+    public @Nullable Packet admit(ClientCaller client, Packet packet) {
         ClientRules.Rule rule = ruleOf(packet);
         if (packet instanceof Packet.Append append) {
             boolean isOnlyForSession = append.payloads().isEmpty() || Placeholders.areIn(append);
@@ -90,12 +90,12 @@ final class RequestGate {
         return admitted != null;
     }
 
-    boolean maySeeStatus(ClientCaller client) {
+    public boolean maySeeStatus(ClientCaller client) {
         return access.allows(client.principal(), Permission.onAnyMachine(AccessRole.MONITOR, group));
     }
 
     /** Returns a response without the texts that the client may not read. */
-    Packet redact(ClientCaller client, Packet response) {
+    public Packet redact(ClientCaller client, Packet response) {
         if (!access.isEnabled() || !(response instanceof Packet.StatusReply status)) {
             return response;
         }

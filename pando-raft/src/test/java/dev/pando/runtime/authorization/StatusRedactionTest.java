@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.pando.runtime.bootstrap;
+package dev.pando.runtime.offline;
 
 import dev.pando.InvalidDataException;
 import dev.pando.Recovery.Recovered;

@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import dev.pando.AccessRole;
 import dev.pando.Authorizer;
@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
  * role, on behalf of {@link RequestGate}. A state machine is <em>listed</em> if the cluster's configuration has it,
  * even if this member has not registered it. Runs on the node's loop.
  */
-final class RequestRoles {
+public final class RequestRoles {
     /** The id in an append of raw entries, which are for no state machine. */
     private static final int RAW_LOG = 0;
 
@@ -34,7 +34,7 @@ final class RequestRoles {
     private final MemberLogger log;
     private long failureCount;
 
-    RequestRoles(MachineRegistry registry, CommandValidator validator, CallTracker calls, MemberLogger log) {
+    public RequestRoles(MachineRegistry registry, CommandValidator validator, CallTracker calls, MemberLogger log) {
         this.registry = registry;
         this.validator = validator;
         this.calls = calls;

@@ -1,4 +1,4 @@
-package dev.pando.runtime.bootstrap;
+package dev.pando.runtime.offline;
 
 import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
@@ -25,6 +25,7 @@ import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.evolution.CommandRandom;
+import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;

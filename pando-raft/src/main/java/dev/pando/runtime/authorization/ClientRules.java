@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import static dev.pando.AccessRole.ADMIN;
 import static dev.pando.AccessRole.MONITOR;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * The table of the packets that a client may send to a member, with the access role that each needs.
  * {@link RequestGate} enforces the roles. A packet that is not listed ends the client's connection.
  */
-final class ClientRules {
+public final class ClientRules {
     /** The state machines on which the caller needs the role. */
     enum Scope {
         /** At least one of the group's state machines. */
@@ -56,7 +56,8 @@ final class ClientRules {
      * @param requestId extracts the id that a rejection must carry
      * @param action describes a request for the audit log
      */
-    record Rule(AccessRole role, Scope scope, ToLongFunction<Packet> requestId, Function<Packet, String> action) {}
+    public record Rule(
+            AccessRole role, Scope scope, ToLongFunction<Packet> requestId, Function<Packet, String> action) {}
 
     /** For the packets whose rejection names a session instead of a request. */
     private static final long NO_REQUEST_ID = 0;
@@ -103,7 +104,7 @@ final class ClientRules {
     }
 
     /** Returns null if no client may send a packet of this type. */
-    static @Nullable Rule of(Class<?> type) {
+    public static @Nullable Rule of(Class<?> type) {
         return RULES.get(type);
     }
 

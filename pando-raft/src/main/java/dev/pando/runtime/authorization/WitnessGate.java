@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.metrics.StatusPoller;
@@ -11,13 +11,14 @@ import dev.pando.transport.Packet;
  * <p>A witness does not forward admin operations either. The leader trusts what a member forwards, so a witness without
  * the application's access policy would be a way around that policy.
  */
-final class WitnessGate {
-    static final String REASON = "is a witness, which serves no application. The request needs a running full member.";
+public final class WitnessGate {
+    public static final String REASON =
+            "is a witness, which serves no application. The request needs a running full member.";
 
     private WitnessGate() {}
 
     /** Returns whether a witness handles a client's packet, which then still needs its role. */
-    static boolean serves(Packet packet) {
+    public static boolean serves(Packet packet) {
         return packet instanceof Packet.Status
                 || packet instanceof Packet.ReadIndex
                 || packet instanceof Packet.Leave
@@ -29,7 +30,7 @@ final class WitnessGate {
      * looks for a better member, it takes the first that reports a quorum, so it would choose a nearby witness every
      * time.
      */
-    static Packet adapt(ClientCaller client, Packet response) {
+    public static Packet adapt(ClientCaller client, Packet response) {
         if (client.level() >= FeatureLevel.WITNESSES
                 || !(response instanceof Packet.StatusReply status)
                 || status.requestId() != StatusPoller.PING_ID) {

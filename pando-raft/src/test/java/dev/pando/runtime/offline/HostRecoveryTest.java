@@ -1,11 +1,11 @@
-package dev.pando.runtime.bootstrap;
+package dev.pando.runtime.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.bootstrap.HostRecovery.Action;
+import dev.pando.runtime.offline.HostRecovery.Action;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

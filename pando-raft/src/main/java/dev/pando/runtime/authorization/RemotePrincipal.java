@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param process the random id of the peer's process; 0 for a client
  * @param level the highest protocol level that the peer supports; 0 for a client, whose connection has its own level
  */
-record RemotePrincipal(Role role, @Nullable MemberId member, long process, int level) {
-    static final RemotePrincipal CLIENT = new RemotePrincipal(Role.CLIENT, null, 0, 0);
+public record RemotePrincipal(Role role, @Nullable MemberId member, long process, int level) {
+    public static final RemotePrincipal CLIENT = new RemotePrincipal(Role.CLIENT, null, 0, 0);
 
     enum Role {
         /** An application that is not a member. */
@@ -28,7 +28,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
         MEMBER
     }
 
-    static RemotePrincipal of(Hello hello) {
+    public static RemotePrincipal of(Hello hello) {
         MemberId sender = hello.sender();
         if (sender != null) {
             return new RemotePrincipal(Role.MEMBER, sender, hello.incarnation(), hello.maxLevel());
@@ -39,12 +39,12 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
     }
 
     /** Whether the peer supports the cluster's protocol level. Always true for clients, which need not support it. */
-    boolean supports(int clusterLevel) {
+    public boolean supports(int clusterLevel) {
         return role == Role.CLIENT || level >= clusterLevel;
     }
 
     /** Whether the peer is authorized to send this packet. The packet's handler validates the content. */
-    boolean maySend(Packet packet) {
+    public boolean maySend(Packet packet) {
         return switch (role) {
             case CLIENT -> ClientRules.of(packet.getClass()) != null && !actsForMember(packet) && !addsServers(packet);
             case APPLICANT -> isForApplicants(packet);

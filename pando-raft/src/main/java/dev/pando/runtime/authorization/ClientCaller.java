@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import dev.pando.access.Caller;
 import dev.pando.core.feature.FeatureLevel;
@@ -12,8 +12,8 @@ import dev.pando.transport.Principal;
  * @param level the connection's protocol level
  * @param isProbe whether a starting member has connected without TLS; it may read the status without a grant
  */
-record ClientCaller(Connection connection, Caller caller, int level, boolean isProbe) {
-    Principal principal() {
+public record ClientCaller(Connection connection, Caller caller, int level, boolean isProbe) {
+    public Principal principal() {
         return caller.principal();
     }
 

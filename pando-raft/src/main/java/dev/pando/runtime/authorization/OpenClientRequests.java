@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import dev.pando.access.AccessControl;
 import dev.pando.runtime.context.NodeContext;
@@ -20,7 +20,7 @@ import java.util.Map;
  * <p>This class is registered only while it tracks a client, so a change of policy costs an idle group nothing. Runs on
  * the node's loop, except for {@link #recheck}.
  */
-final class OpenClientRequests implements AccessControl.OpenRequests {
+public final class OpenClientRequests implements AccessControl.OpenRequests {
     private final NodeContext node;
     private final AccessControl access;
     private final RequestGate gate;
@@ -31,7 +31,7 @@ final class OpenClientRequests implements AccessControl.OpenRequests {
     /** The clients that may have an open request. */
     private final Map<Connection, ClientCaller> clients = new LinkedHashMap<>();
 
-    OpenClientRequests(
+    public OpenClientRequests(
             NodeContext node,
             AccessControl access,
             RequestGate gate,
@@ -50,7 +50,7 @@ final class OpenClientRequests implements AccessControl.OpenRequests {
      * Remembers the client if its request stays open. Call this before the request is authorized, so that no change of
      * the policy is missed between the two.
      */
-    void track(ClientCaller client, Packet request) {
+    public void track(ClientCaller client, Packet request) {
         if (!access.isEnabled() || !staysOpen(request)) {
             return;
         }
@@ -67,14 +67,14 @@ final class OpenClientRequests implements AccessControl.OpenRequests {
                 || request instanceof Packet.ExportEntries;
     }
 
-    void forget(Connection connection) {
+    public void forget(Connection connection) {
         ClientCaller removed = clients.remove(connection);
         if (removed != null && clients.isEmpty()) {
             access.unregister(this);
         }
     }
 
-    void close() {
+    public void close() {
         List.copyOf(clients.keySet()).forEach(this::forget);
     }
 

@@ -1,4 +1,4 @@
-package dev.pando.runtime.node;
+package dev.pando.runtime.authorization;
 
 import dev.pando.Authorizer;
 import dev.pando.MemberEvent;
@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * status calls them {@code trouble}), failures and divergences may quote that data. This class replaces them, before
  * {@link RequestGate} lets the status go to such a caller.
  */
-final class StatusRedaction {
+public final class StatusRedaction {
     private static final String HIDDEN = "The details need the role 'read'. They are also in the member's log.";
     private static final String ONLY_IN_LOG = "The details are in the member's log.";
     private static final Set<String> QUOTING_EVENTS =
@@ -60,7 +60,7 @@ final class StatusRedaction {
      * An older member may forward this status to any client. Such a member hides no ongoing failures, and for a raw log
      * no events either. While the cluster has one, those texts are therefore left out for all callers.
      */
-    static Packet.StatusReply forOlderMembers(Packet.StatusReply status) {
+    public static Packet.StatusReply forOlderMembers(Packet.StatusReply status) {
         boolean hasOlderMember = status.members().stream()
                 .anyMatch(member -> member.level() != 0 && member.level() < FeatureLevel.FAILURE_REDACTION);
         if (!hasOlderMember) {
