@@ -11,6 +11,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,14 +80,21 @@ final class CommandsReference {
             new Group("Client", ClientOptions.class));
 
     /** An argument as a table shows it. The variable is empty if the argument has none. */
-    private record Row(String name, String description, String variable, boolean isRequired) {}
+    private record Row(String name, String description, String variable, boolean isRequired) {
+        boolean isOption() {
+            return name.startsWith("-");
+        }
+    }
 
-    /** The number of commands from which an option outside the groups is listed once, and linked. */
+    /** The number of commands from which an option outside the groups is listed under "Other options". */
     private static final int MIN_SHARING_COMMANDS = 4;
 
     private final CommandSpec root =
             Main.commandLine(CliContext.ofThisProcess().withVariables(Map.of())).getCommandSpec();
     private final SettingKeys keys = new SettingKeys(root);
+
+    /** The anchor of the section that describes each option. Later commands link to that section. */
+    private final Map<Row, String> anchorsByOption = new HashMap<>();
 
     private CommandsReference() {}
 
@@ -103,16 +111,16 @@ final class CommandsReference {
         for (ExitCode code : ExitCode.values()) {
             page.append(String.format(Locale.ROOT, "| %d | %s |\n", code.code(), cell(code.meaning())));
         }
-        page.append("\n## Commands\n\n| Command | Description |\n| --- | --- |\n");
         List<CommandSpec> commands = commands(root.commandLine());
-        for (CommandSpec command : commands) {
-            String name = command.qualifiedName();
-            page.append("| [`%s`](#%s) | %s |\n".formatted(name, name.replace(' ', '-'), cell(summary(command))));
-        }
-        Map<String, List<Row>> shared = sharedOptions(commands);
-        shared.forEach((title, rows) -> page.append("\n## " + title + " options\n" + table(rows)));
+        page.append(index(commands));
+        sharedOptions(commands).forEach((title, rows) -> {
+            page.append("\n## " + title + " options\n" + table(rows));
+            rows.forEach(row -> anchorsByOption.put(row, anchor(title + " options")));
+        });
         page.append(commonSection(commands.get(0)));
-        commands.forEach(command -> page.append(section(command, shared)));
+        for (CommandSpec command : commands) {
+            page.append(isLabTool(command) ? labSection(command) : section(command));
+        }
         return page.toString();
     }
 
@@ -128,12 +136,25 @@ final class CommandsReference {
         return all;
     }
 
-    private static String summary(CommandSpec command) {
-        String[] description = command.usageMessage().description();
-        return description.length == 0 ? "" : JavadocText.firstSentence(description[0]);
+    private String index(List<CommandSpec> commands) {
+        return commands.stream()
+                .filter(command -> root.equals(command.parent()))
+                .map(command -> link("`" + command.name() + "`", anchor(command.qualifiedName())))
+                .collect(Collectors.joining(", ", "\n## Commands\n\n", ".\n"));
     }
 
-    private String section(CommandSpec command, Map<String, List<Row>> shared) {
+    /** Returns whether the command tests or measures Pando itself, and so never acts on a user's cluster. */
+    private static boolean isLabTool(CommandSpec command) {
+        return command.userObject().getClass().getName().startsWith("dev.pando.lab.");
+    }
+
+    private static String labSection(CommandSpec command) {
+        String name = command.qualifiedName();
+        String summary = escaped(command.usageMessage().description()[0]);
+        return "\n## %s\n\n%s `%s --help` describes its options and output.\n".formatted(name, summary, name);
+    }
+
+    private String section(CommandSpec command) {
         StringBuilder text = new StringBuilder("\n## " + command.qualifiedName() + "\n");
         for (String paragraph : command.usageMessage().description()) {
             text.append("\n").append(escaped(paragraph)).append("\n");
@@ -141,27 +162,36 @@ final class CommandsReference {
         List<String> links = new ArrayList<>();
         for (Group group : GROUPS) {
             if (!group.optionsOf(command).isEmpty()) {
-                links.add(link(group.name(), group.name()));
+                links.add(link(group.name(), anchor(group.name() + " options")));
             }
         }
-        List<Row> own = new ArrayList<>(ungroupedRows(command));
-        shared.forEach((title, rows) -> {
-            own.stream().filter(rows::contains).forEach(row -> links.add(optionLink(row, title)));
-            own.removeAll(rows);
-        });
+        List<Row> own = new ArrayList<>();
+        for (Row row : ungroupedRows(command)) {
+            String describedAt = anchorsByOption.get(row);
+            if (describedAt == null) {
+                own.add(row);
+            } else {
+                links.add(optionLink(row, describedAt));
+            }
+        }
+        own.stream().filter(Row::isOption).forEach(row -> anchorsByOption.put(row, anchor(command.qualifiedName())));
         if (!links.isEmpty()) {
             text.append("\nShared options: ").append(String.join(", ", links)).append(".\n");
         }
         return text + table(own);
     }
 
-    private static String optionLink(Row option, String title) {
+    private static String optionLink(Row option, String anchor) {
         String flag = option.name().split("[ `]", 2)[0];
-        return link("`" + flag + "`", title) + (option.isRequired() ? " (required)" : "");
+        return link("`" + flag + "`", anchor) + (option.isRequired() ? " (required)" : "");
     }
 
-    private static String link(String label, String title) {
-        return "[%s](#%s-options)".formatted(label, title.toLowerCase(Locale.ROOT));
+    private static String link(String label, String anchor) {
+        return "[%s](#%s)".formatted(label, anchor);
+    }
+
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replace(' ', '-');
     }
 
     /** Returns the shared options by section title. The first command that takes a group describes its options. */
@@ -189,7 +219,7 @@ final class CommandsReference {
     private List<Row> repeatedOptions(List<CommandSpec> commands, Set<Row> listed) {
         Map<Row, Long> uses = commands.stream()
                 .flatMap(command -> ungroupedRows(command).stream())
-                .filter(row -> row.name().startsWith("-") && !listed.contains(row))
+                .filter(row -> row.isOption() && !listed.contains(row))
                 .collect(Collectors.groupingBy(row -> row, LinkedHashMap::new, Collectors.counting()));
         Map<String, Row> byName = new TreeMap<>();
         uses.entrySet().stream()

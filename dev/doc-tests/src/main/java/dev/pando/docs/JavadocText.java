@@ -20,8 +20,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -29,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Extracts Javadoc comments from source files as Markdown. */
 final class JavadocText {
-    private static final Pattern SENTENCE = Pattern.compile("^.*?[.:;](?=\\s|$)");
-
     /** Comments keyed by type or by {@code Type.method}. Among overloads, the first commented one wins. */
     private final Map<String, String> comments = new LinkedHashMap<>();
 
@@ -53,12 +49,6 @@ final class JavadocText {
     /** Returns a comment without its block tags, or an empty string if there is none. */
     String of(String name) {
         return comments.getOrDefault(name, "");
-    }
-
-    /** Returns the text up to the first full stop, colon or semicolon. */
-    static String firstSentence(String text) {
-        Matcher sentence = SENTENCE.matcher(text);
-        return sentence.find() ? sentence.group().replaceAll("[:;]$", ".") : text;
     }
 
     private final class Scanner extends TreePathScanner<@Nullable Void, @Nullable Void> {

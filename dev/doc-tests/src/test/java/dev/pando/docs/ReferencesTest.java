@@ -40,6 +40,13 @@ final class ReferencesTest {
     }
 
     @Test
+    void anOptionOfFewCommandsIsDescribedAtTheFirstAndLinked() {
+        assertThat(CommandsReference.write())
+                .containsOnlyOnce("| `--conflict-exit-code N` |")
+                .contains("[`--conflict-exit-code`](#pando-lock)");
+    }
+
+    @Test
     void theSizingFormulaHoldsTheStateAndFullWriteBuffers() {
         for (long stateBytes : new long[] {0, 32 << 20, 8L << 30}) {
             for (int replicas : new int[] {1, 1_000, 10_000}) {
