@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exposes a host's metrics to Micrometer: {@code new PandoHostMetrics(host).bindTo(registry)}. The number of {@link
  * Meter}s does not depend on the number of groups, and reading them wakes no idle group. {@code
- * docs/operations/monitoring.md} lists them.
+ * docs/reference/metrics.md} lists them.
  *
  * <p>Every meter has the tag {@code address}, the host's. Values are up to a second old. The meters are removed from the
  * registry when the host stops. Immutable.

@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Exposes a member's metrics to Micrometer: {@code new PandoMetrics(member).bindTo(registry)}.
- * {@code docs/operations/monitoring.md} lists the meters and suggests alerts.
+ * {@code docs/reference/metrics.md} lists the meters and suggests alerts.
  *
  * <p>Every meter has the tags {@code cluster} (the cluster's id), {@code member} (a prefix of the member's id) and
  * {@code group} (the group's name on a host, otherwise 0). Meters about another member, which have values only on the

@@ -301,7 +301,7 @@ final class PandoHostMetricsTest {
     void thePageForOperatorsHasExactlyTheseMeters() throws IOException {
         new PandoHostMetrics(host).bindTo(registry);
 
-        assertThat(Files.readAllLines(Path.of("..", "docs", "operations", "monitoring.md")))
+        assertThat(Files.readAllLines(Path.of("..", "docs", "reference", "metrics.md")))
                 .filteredOn(line -> line.startsWith("| `pando.host."))
                 .containsExactlyInAnyOrderElementsOf(registry.getMeters().stream()
                         .map(meter -> row(meter.getId()))

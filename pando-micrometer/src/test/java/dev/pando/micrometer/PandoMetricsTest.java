@@ -294,7 +294,7 @@ final class PandoMetricsTest {
                 registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
             }
         }
-        List<String> documented = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"))
+        List<String> documented = Files.readString(Path.of("..", "docs", "reference", "metrics.md"))
                 .lines()
                 .filter(line -> line.startsWith("| `pando.") && !line.startsWith("| `pando.host."))
                 .map(line -> line.substring(0, line.lastIndexOf('|', line.length() - 2))
