@@ -14,9 +14,11 @@ nav:
       - guide/tutorial.md
       - guide/tutorial-testing.md
       - guide/tutorial-running.md
-  - Further basics:
-      - guide/serving.md
       - guide/tables.md
+      - guide/serving.md
+      - guide/spring-boot.md
+      - guide/deploying.md
+  - Further basics:
       - guide/services.md
       - guide/transactions.md
       - guide/concepts.md
@@ -25,8 +27,6 @@ nav:
       - guide/recipes.md
       - guide/sqlite.md
       - guide/sql-libraries.md
-      - guide/spring-boot.md
-      - guide/deploying.md
       - guide/coming-from.md
   - Advanced:
       - guide/cluster.md
@@ -40,7 +40,6 @@ nav:
       - guide/application-code.md
       - guide/on-disk.md
       - guide/rocksdb.md
-      - guide/import.md
       - guide/libraries.md
       - guide/extending.md
   - Operations:
@@ -58,6 +57,7 @@ nav:
       - reference/cli.md
       - reference/configuration.md
       - reference/http.md
+      - reference/metrics.md
       - reference/access.md
       - reference/launcher.md
       - reference/scripting.md
