@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Liveness bugs of other implementations: the L rows of the list of pitfalls that concern the Raft core. */
+/** Liveness bugs of other implementations that concern the Raft core. A test shares its prefix with its mutants. */
 class LivenessPitfallsTest {
     @Test
     void l1_unresponsiveLearnerIsNeverPromotedAndBlocksNoCommit() {

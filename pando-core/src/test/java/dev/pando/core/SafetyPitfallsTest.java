@@ -34,7 +34,7 @@ import dev.pando.core.message.Message.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Safety bugs of other implementations: the S rows of the list of pitfalls that concern the Raft core. */
+/** Safety bugs of other implementations that concern the Raft core. A test shares its prefix with its mutants. */
 class SafetyPitfallsTest {
 
     @Test

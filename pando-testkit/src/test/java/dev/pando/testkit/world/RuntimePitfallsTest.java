@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Known Raft pitfalls that lie outside the Raft core, in the handling of storage and snapshots. The prefix of a test's
- * name, such as s23, is the pitfall's number in docs/internals/testing.md.
+ * name, such as s23, is also that of its mutants in {@code dev/mutants/run --list}.
  */
 final class RuntimePitfallsTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
