@@ -1,11 +1,31 @@
 package dev.pando.sqlite;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /** The SQL that a handler has passed to one JDBC call, with the {@linkplain SqlText tokens} of its statements. */
 record HandlerSql(
         String text, List<List<String>> statements, List<Control> controls, boolean mayWrite, boolean hasReturning) {
+    private static final int MAX_KEPT_LENGTH = 1_024;
+
+    /** Handlers repeat a few statements, so the process keeps the latest one for each hash. */
+    private static final AtomicReferenceArray<@Nullable HandlerSql> RECENT = new AtomicReferenceArray<>(128);
+
     static HandlerSql of(String text) {
+        if (text.length() > MAX_KEPT_LENGTH) {
+            return parse(text);
+        }
+        int slot = Math.floorMod(text.hashCode(), RECENT.length());
+        HandlerSql sql = RECENT.get(slot);
+        if (sql == null || !sql.text.equals(text)) {
+            sql = parse(text);
+            RECENT.set(slot, sql);
+        }
+        return sql;
+    }
+
+    private static HandlerSql parse(String text) {
         List<List<String>> statements = SqlText.statements(text);
         List<Control> controls = statements.stream().map(Control::of).toList();
         boolean mayWrite = statements.stream().anyMatch(SqlRules::mayWrite);

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection with the prepared statements of the store's own SQL. One thread uses it at a time. */
 final class Link implements AutoCloseable {
+    /** After SQL that starts like an insert, the driver compiles and runs a query for the key. A comment prevents that. */
+    private static final String WITHOUT_GENERATED_KEYS = "/**/";
+
     final TrackingConnection connection;
     final Links links;
 
@@ -85,7 +88,7 @@ final class Link implements AutoCloseable {
     private PreparedStatement prepare(String sql, @Nullable Object[] arguments) throws SQLException {
         PreparedStatement statement = prepared.get(sql);
         if (statement == null) {
-            statement = connection.prepareStatement(sql);
+            statement = connection.prepareStatement(WITHOUT_GENERATED_KEYS + sql);
             prepared.put(sql, statement);
         }
         for (int i = 0; i < arguments.length; i++) {

@@ -18,8 +18,7 @@ import org.sqlite.core.Codes;
  */
 final class Writer {
     /** Gives {@code last_insert_rowid()} and {@code changes()} the same values whenever the connection was opened. */
-    private static final String RESET_COUNTERS =
-            "WITH zero AS (SELECT 0) REPLACE INTO pando_local.pando_reset SELECT * FROM zero";
+    private static final String RESET_COUNTERS = "REPLACE INTO pando_local.pando_reset VALUES (0)";
 
     static final String TEMPORARY_OBJECT = "A temporary table, view or trigger would not survive a restart. Drop it"
             + " before the handler returns, or create an ordinary one.";
