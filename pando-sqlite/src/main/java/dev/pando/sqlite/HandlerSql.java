@@ -12,13 +12,14 @@ record HandlerSql(
     /** Handlers repeat a few statements, so the process keeps the latest one for each hash. */
     private static final AtomicReferenceArray<@Nullable HandlerSql> RECENT = new AtomicReferenceArray<>(128);
 
+    @SuppressWarnings("ReferenceEquality") // SqlChecksum tells a constant from an equal computed string
     static HandlerSql of(String text) {
         if (text.length() > MAX_KEPT_LENGTH) {
             return parse(text);
         }
         int slot = Math.floorMod(text.hashCode(), RECENT.length());
         HandlerSql sql = RECENT.get(slot);
-        if (sql == null || !sql.text.equals(text)) {
+        if (sql == null || sql.text != text) {
             sql = parse(text);
             RECENT.set(slot, sql);
         }

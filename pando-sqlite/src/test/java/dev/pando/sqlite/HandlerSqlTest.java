@@ -16,6 +16,15 @@ final class HandlerSqlTest {
     }
 
     @Test
+    void computedSqlIsNotReplacedByAnEqualConstant() {
+        String constant = "DELETE FROM t";
+        String computed = String.join(" ", "DELETE FROM", "t");
+
+        assertThat(HandlerSql.of(constant).text()).isSameAs(constant);
+        assertThat(HandlerSql.of(computed).text()).isSameAs(computed);
+    }
+
+    @Test
     void onlyShortStatementsAreKept() {
         String shortSql = "SELECT 1";
         String longSql = "SELECT 1" + " + 1".repeat(1_000);
