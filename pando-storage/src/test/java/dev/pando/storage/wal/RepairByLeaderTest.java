@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -364,6 +365,80 @@ class RepairByLeaderTest {
 
             assertRepairedFromSnapshot(other, disk);
         }
+    }
+
+    /** The entries that only the snapshot covered cannot get a segment of their own, because none precedes segment 1. */
+    @Test
+    void corrupt_snapshot_is_replaced_after_a_repair_has_compacted_the_first_segment() throws IOException {
+        for (boolean isSealed : new boolean[] {true, false}) {
+            for (int other : new int[] {1, 2, 3, 25}) {
+                assertRepairedFromSnapshot(other, withoutSnapshotBeforeFirstSegment(isSealed));
+            }
+
+            MemoryDisk disk = withoutSnapshotBeforeFirstSegment(isSealed);
+            fetches = 0;
+            assertThat(repair(scan(disk), ENTRIES, 0)).isTrue();
+            assertThat(OfflineLogRepairTest.readAll(disk)).isEqualTo(ENTRIES);
+        }
+    }
+
+    /** After the crash, the peer has compacted its log, so the original first segment may be usable again. */
+    @Test
+    void crash_while_a_compacted_first_segment_is_rebuilt_leaves_a_repairable_log() throws IOException {
+        int crashes = 0;
+        for (int operation = 1; operation <= 30; operation++) {
+            for (boolean isSealed : new boolean[] {true, false}) {
+                MemoryDisk disk = MemoryDisk.holding(
+                        withoutSnapshotBeforeFirstSegment(isSealed).files());
+                disk.dieAtOperation(operation);
+                fetches = 0;
+                try {
+                    repair(scan(disk), ENTRIES, 0);
+                } catch (IOException e) {
+                    assertThat(disk.isDead()).isTrue();
+                    crashes++;
+                }
+                disk.crash(operation);
+
+                try (LogRepair repair = scan(disk)) {
+                    install(repair, TestSnapshot.of(TestSnapshot.point(2, 1), TestSnapshot.content(2, 300), 2));
+                    assertThat(repair.isGone(1)).isTrue();
+                    assertThat(repair(repair, ENTRIES, 2)).isTrue();
+                }
+                assertLog(disk, ENTRIES);
+            }
+        }
+        assertThat(crashes).isGreaterThan(10);
+    }
+
+    /** Returns a log whose first segment starts after entry 2, and whose snapshot of that entry is corrupt. */
+    private MemoryDisk withoutSnapshotBeforeFirstSegment(boolean isSealed) throws IOException {
+        LogOptions options = isSealed ? TestLog.options() : TestLog.options().withSegmentBytes(64 << 10);
+        MemoryDisk written = new MemoryDisk();
+        try (LogStore store = TestLog.create(written, options, format)) {
+            store.write(List.of(LogStoreContract.term(1, null)));
+            for (LogEntry entry : ENTRIES) {
+                store.write(List.of(LogStoreContract.append(List.of(entry))));
+            }
+            TestSnapshot.take(store.snapshots(), TestSnapshot.point(2, 1), TestSnapshot.content(1, 100));
+        }
+        files.clear();
+        files.putAll(written.files());
+        MemoryDisk disk = without(ENTRIES.get(0));
+        // The options of each scan generate the same salts, and a later repair must not repeat this one's.
+        LogOptions otherSalts = options.withRandom(new SplittableRandom(6));
+        assertThat(OfflineLogRepair.scan(disk, TestLog.DIRECTORY, LogModel.GROUP, otherSalts)
+                        .next())
+                .isNull();
+        try (LogStore store = TestLog.open(disk)) {
+            assertThat(store.baseIndex()).isEqualTo(2);
+        }
+        assertThat(disk.files()).containsKey(TestLog.LOG.resolve("0000000000000001.log"));
+        assertThat(disk.exists(TestLog.LOG.resolve("0000000000000002.log"))).isEqualTo(isSealed);
+
+        disk.flip(TestLog.DIRECTORY.resolve("snapshots/0000000000000002-0000000000000001.snapshot"), 50, 1);
+        assertThatThrownBy(() -> TestLog.open(disk)).isInstanceOf(CorruptLogException.class);
+        return disk;
     }
 
     private void assertRepairedFromSnapshot(int index, MemoryDisk disk) throws IOException {

@@ -80,12 +80,21 @@ final class ChainReconstructor {
         long newest = Math.max(latest, recordedDurable == null ? sealedUpTo(latest) + 1 : recordedDurable.sequence());
         for (long sequence : present) {
             SalvagedSegment salvaged = read(sequence);
-            if (salvaged != null) {
+            if (salvaged != null && hasPlaceForPrefix(salvaged.header())) {
                 segments.put(sequence, salvaged);
             }
         }
         LogPosition durable = endOf(newest);
         return new Found(followBack(newest), durable);
+    }
+
+    /**
+     * Returns whether the entries before a segment are covered by a snapshot, or can be restored to an earlier segment.
+     * A repair may have left segment 1 starting after a snapshot. If that snapshot is corrupt, the segment counts as
+     * lost, so that it is rebuilt together with the earlier entries.
+     */
+    private boolean hasPlaceForPrefix(SegmentHeader header) {
+        return header.sequence() > 1 || isCovered(header.before());
     }
 
     /** Returns {@code latest} if that segment was sealed, otherwise 0. Only a sealed segment has an index file. */
@@ -123,7 +132,7 @@ final class ChainReconstructor {
         SegmentHeader header = first.header();
         LogEnd before = header.before();
         long sequence = header.sequence() - 1;
-        if (header.predecessor().sequence() > 0 || isCovered(before) || sequence == 0) {
+        if (header.predecessor().sequence() > 0 || isCovered(before)) {
             return first;
         }
         SegmentHeader.Predecessor known = endingWith(before, header.sequence());
