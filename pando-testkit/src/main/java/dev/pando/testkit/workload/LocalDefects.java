@@ -6,6 +6,7 @@ import dev.pando.MemberEvent;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.Violation;
@@ -171,16 +172,29 @@ public final class LocalDefects {
      * but no state, so the operator dismisses a dispute. While a member is outvoted, only a replacement is possible.
      */
     CompletableFuture<?> settleAlarm(LocalMember member) {
-        MemberId self = member.self().id();
-        List<Alarm> alarms = active == null ? member.briefStatus().alarms() : List.of();
-        if (alarms.stream().noneMatch(alarm -> alarm.members().contains(self))) {
+        if (active != null) {
             return CompletableFuture.completedFuture(null);
+        }
+        MemberId self = member.self().id();
+        List<Alarm> alarms = member.briefStatus().alarms();
+        if (alarms.stream().noneMatch(alarm -> alarm.members().contains(self))) {
+            return asksForReplacement(member) ? replaceState(member) : CompletableFuture.completedFuture(null);
         }
         if (alarms.stream().allMatch(alarm -> alarm.kind() == Alarm.Kind.DISPUTED)) {
             return member.dismissAlarmAsync();
         }
+        return replaceState(member);
+    }
+
+    /** A member that has lost the snapshot which replaced its state halts again, although the alarm has ended. */
+    private static boolean asksForReplacement(LocalMember member) {
+        return MachineOperator.haltedOn(member).stream()
+                .anyMatch(halted -> Remedy.ofText(halted.remedy()) == Remedy.REPLACE_STATE);
+    }
+
+    private CompletableFuture<?> replaceState(LocalMember member) {
         hasReplacedState = true;
-        return member.replaceStateAsync(self);
+        return member.replaceStateAsync(member.self().id());
     }
 
     /** Handles a member on which nothing is halted. If a divergence has failed its join, a restart repeats the join. */

@@ -12,6 +12,8 @@ import dev.pando.ClientSession;
 import dev.pando.Consistency;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Packet;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +84,30 @@ final class WrongSnapshotTest extends BuildsScenario {
                 .hasMessageContaining("has diverged");
         assertThat(backup.responses().toString()).contains("has diverged");
         cluster.restart(first, Build.USUAL);
+        replaceState();
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+    }
+
+    /** The member still has its whole log, so it starts without the snapshot, and cannot trust what it has left. */
+    @Test
+    void memberThatLosesTheReplacingSnapshotHaltsWithoutAnAlarmUntilItIsReplacedAgain() throws IOException {
+        diverge();
+        cluster.restart(third, Build.USUAL);
+        replaceState();
+        cluster.runFor(3_000);
+        third.kill();
+        List<Path> snapshots = third.disk().files().keySet().stream()
+                .filter(file -> file.toString().endsWith(".snapshot"))
+                .toList();
+        assertThat(snapshots).hasSize(1);
+        third.disk().flip(snapshots.get(0), /* offset= */ 50, /* mask= */ 1);
+
+        cluster.restart(third, Build.USUAL);
+        cluster.runFor(3_000);
+
+        assertThat(states(third)).contains("a halted");
+        assertThat(status(third).trouble()).contains("replace-state");
+        assertThat(member(third).status().alarms()).isEmpty();
         replaceState();
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
     }
