@@ -116,6 +116,9 @@ public final class DivergenceHalts {
         }
         if (replacedIndex == 0) {
             replacedIndex = Math.max(minReplacedIndex, Math.max(state.index(), snapshots.latestIndex()));
+        }
+        // A lagging member may load an older snapshot to catch up. That ends all halts, but not the replacement.
+        if (state.index() <= replacedIndex) {
             haltForReplacement(replacedIndex);
         }
         if (!halts.isAnyStateWrong()) {
