@@ -197,6 +197,9 @@ abstract sealed class Run permits ClusterOperatorRun, ClusterRun, FaultyAppsRun,
         try {
             stored = member.stored();
         } catch (IOException e) {
+            if (member.hasDiscarded(e)) {
+                return; // the member repairs or discards the entry again when it reads or scrubs it
+            }
             throw new Violation("SameLog", member + " cannot read its log: " + e, e);
         }
         if (!stored.equals(committed.subList((int) member.baseIndex(), committed.size()))) {

@@ -46,6 +46,14 @@ final class SeedsTest {
         }
     }
 
+    /** In this seed, a repair discards a corrupt entry that a snapshot covers, and a restart brings the entry back. */
+    @Test
+    @Tag("slow")
+    void corruptEntryThatReturnsAfterItsRepairIsNoViolation() {
+        assertThat(Simulation.run(SimulationOptions.DEFAULT, 11750116).violation())
+                .isNull();
+    }
+
     private static List<SimulationResult> simulate(int seeds) {
         return LongStream.range(FIRST_SEED, FIRST_SEED + seeds)
                 .parallel()

@@ -7,6 +7,7 @@ import dev.pando.core.Role;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
+import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.testkit.world.SimulatedMachine;
@@ -125,6 +126,13 @@ public final class MemberHistory {
             next = open.baseIndex() + 1 + entries.size();
         }
         return entries;
+    }
+
+    /** Returns whether a read has failed at a corrupt entry that a repair discarded, and a restart brought back. */
+    public boolean hasDiscarded(IOException failure) {
+        return failure instanceof CorruptLogException corruption
+                && corruption.index() > 0
+                && corruption.index() <= discardedIndex;
     }
 
     /** Returns the index up to which the stored log is compacted. The member must be up. */
