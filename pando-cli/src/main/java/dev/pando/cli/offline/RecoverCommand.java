@@ -417,7 +417,7 @@ public final class RecoverCommand implements Callable<Integer> {
         } else {
             if (replica.group() == null && !isClone) {
                 environment.println(
-                        "move the other members' old directories away, and keep them: they may hold later" + " writes");
+                        "move the other members' old directories away, and keep them: they may hold later writes");
             }
             environment.println(
                     skipsCopy ? "no copy of the old data was kept" : "the old data was saved in " + done.aside());

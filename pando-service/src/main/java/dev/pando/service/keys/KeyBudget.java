@@ -5,13 +5,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The shares of the heap for the request keys of all services in a process, and for their outcomes. Thread-safe. */
 public final class KeyBudget {
-    /** What a key takes on the heap without its outcome. */
+    /** The size of a key on the heap, without its outcome. */
     private static final int KEY_BYTES = 128;
 
     public static final KeyBudget OF_PROCESS =
             new KeyBudget(Runtime.getRuntime().maxMemory());
 
-    /** What is left for outcomes; negative while their share is exceeded. */
+    /** The bytes that are left for outcomes; negative while their share is exceeded. */
     final AtomicLong freeOutcomeBytes;
 
     private final long maxKeys;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * its own, and has the length 0 there.
  */
 final class OutcomePages {
-    /** What a table may keep even if other tables have used the budget. */
+    /** The size of the outcomes that a table may keep even if other tables have used the budget. */
     static final int RESERVED_BYTES = 256 << 10;
 
     private static final int OFFSET_BITS = 12;

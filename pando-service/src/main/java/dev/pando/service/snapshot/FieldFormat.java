@@ -34,8 +34,8 @@ final class FieldFormat<S> implements StateFormat<S> {
         } catch (IllegalArgumentException | IOException e) {
             throw new IllegalArgumentException(
                     "A snapshot cannot hold " + empty.getClass().getName() + ". " + e.getMessage()
-                            + " If a field is not"
-                            + " state, make it transient. To write snapshots yourself, pass a codec to onHeap().",
+                            + " If a field is not state, make it transient."
+                            + " To write snapshots yourself, pass a codec to onHeap().",
                     e);
         }
     }

@@ -242,9 +242,9 @@ final class ObjectShape implements Shape {
         }
         if (unknown != null && values.size() < parts.size()) {
             throw in.mismatch(type.getSimpleName() + " lacks the field '" + unknown
-                    + "', and has a new one. If the field"
-                    + " was renamed, it needs @JsonProperty(\"" + unknown + "\"). If it was removed, the class needs"
-                    + " @JsonIgnoreProperties(\"" + unknown + "\")");
+                    + "', and has a new one."
+                    + " If the field was renamed, it needs @JsonProperty(\"" + unknown + "\")."
+                    + " If it was removed, the class needs @JsonIgnoreProperties(\"" + unknown + "\")");
         }
         return values;
     }

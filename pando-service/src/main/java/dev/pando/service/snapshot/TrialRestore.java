@@ -17,7 +17,7 @@ final class TrialRestore extends Restore {
     /** Keeps the recursion of a restore within any stack, and the JSON within Jackson's limit of 1,000 levels. */
     static final int MAX_DEPTH = 400;
 
-    /** Stands in {@link #copies} for a value that encloses the one being copied. */
+    /** The entry in {@link #copies} for a value that encloses the one being copied. */
     private static final Object UNFINISHED = new Object();
 
     /** The copy of each value that has an identity. */

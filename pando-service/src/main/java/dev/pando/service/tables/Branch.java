@@ -32,7 +32,7 @@ final class Branch implements Node {
         return of(new Node[] {halves.left(), halves.right()}, new byte[][] {halves.separator()});
     }
 
-    /** Returns the position of the child whose range has a key. */
+    /** Returns the position of the child whose range includes a key. */
     int positionOf(byte[] key) {
         int found = Arrays.binarySearch(separators, key, Arrays::compareUnsigned);
         return found >= 0 ? found + 1 : ~found;

@@ -85,7 +85,7 @@ public final class HeapRows implements RowStore {
                     ? "a quarter of the leader's heap, for all its services. Remove rows, raise the heap,"
                     : "which Tables.maxBytes() has set. Remove rows, raise that budget,";
             throw new QuotaExceededException(
-                    "The tables hold " + rows.dataBytes() + " bytes, and cannot grow any further." + " Their budget is "
+                    "The tables hold " + rows.dataBytes() + " bytes, and cannot grow any further. Their budget is "
                             + rowBudget.maxBytes + " bytes, " + budget + " or use Tables.inRocksDb().");
         }
     }

@@ -53,7 +53,12 @@ public final class KeyCodec<K> {
     public byte[] encodePrefix(List<Object> leading) {
         byte[] prefix = encodeComponents(leading);
         boolean endsWithText = declared == String.class && !leading.isEmpty();
-        return endsWithText ? Arrays.copyOf(prefix, prefix.length - 1) : prefix;
+        return endsWithText ? withoutTerminator(prefix) : prefix;
+    }
+
+    /** Removes the zero byte that ends the last text, so that the prefix also matches longer texts. */
+    private static byte[] withoutTerminator(byte[] prefix) {
+        return Arrays.copyOf(prefix, prefix.length - 1);
     }
 
     /** Returns the prefix of the keys that start with some components. */
@@ -82,7 +87,7 @@ public final class KeyCodec<K> {
         }
         byte[] prefix = out.toArray();
         boolean endsWithText = !texts.isEmpty() && parts.get(texts.size() - 1) == KeyPart.TEXT;
-        return endsWithText ? Arrays.copyOf(prefix, prefix.length - 1) : prefix;
+        return endsWithText ? withoutTerminator(prefix) : prefix;
     }
 
     private Object parse(int position, String text) {

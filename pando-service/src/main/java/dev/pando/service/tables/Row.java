@@ -1,6 +1,6 @@
 package dev.pando.service.tables;
 
-/** An encoded key and its encoded value. Nothing changes either array. */
+/** An encoded key and its encoded value. Neither array may be changed. */
 @SuppressWarnings("ArrayRecordComponent") // rows are never compared
 public record Row(byte[] key, byte[] value) {
     /** Among changes, an empty value marks a deletion. A stored value is JSON, which is never empty. */

@@ -115,7 +115,7 @@ public final class JsonSchemas {
         return isText ? new Scalar("string", "") : scalar;
     }
 
-    /** Says in an error message what a value of a class must be. */
+    /** Describes the values of a class for an error message, as in "an integer". */
     static String nounOf(Class<?> type) {
         Scalar scalar = scalarOf(type);
         if (scalar == null) {

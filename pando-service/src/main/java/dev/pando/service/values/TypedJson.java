@@ -61,7 +61,7 @@ final class TypedJson {
                 .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
     }
 
-    /** Takes no text for a request without fields. */
+    /** Decodes blank text as a request without fields. */
     Object decode(byte[] json) {
         Object request;
         try (JsonParser parser = PARSERS.createParser(isBlank(json) ? NO_FIELDS : json)) {
