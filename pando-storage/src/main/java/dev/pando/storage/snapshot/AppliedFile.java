@@ -180,6 +180,12 @@ public final class AppliedFile {
         disk.syncDirectory(folder);
     }
 
+    /** Deletes the file durably. A missing file, like a torn one, gives no bounds. */
+    public void delete() throws IOException {
+        disk.delete(path);
+        disk.syncDirectory(folder);
+    }
+
     /** Records that the state machines of a restored member have applied nothing of its log. */
     public void writeUnused(List<Integer> machines) throws IOException {
         if (machines.isEmpty()) {

@@ -1,9 +1,12 @@
 package dev.pando.testkit.world;
 
 import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.read;
 import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.JournalMachine.submit;
 import static dev.pando.testkit.world.SimulatedCluster.member;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.StorageFailedException;
@@ -42,5 +45,33 @@ final class AppliedFileFailureTest extends BuildsScenario {
         cluster.runFor(1_000);
 
         assertThat(status(third).haltedIndex()).isZero();
+    }
+
+    @Test
+    void stateMachinePassesItsCeilingOnAFullDisk() {
+        long index = haltWithPoison();
+        assertThat(appliedFileOfThird()).contains("ceiling");
+        third.disk().setCapacity(third.disk().used());
+        for (int restarts = 0; restarts < 3; restarts++) { // each adds a line, so the new content cannot be written
+            cluster.restart(second, Build.USUAL);
+            cluster.runFor(3_000);
+        }
+
+        cluster.await(member(first).forceSkipAsync(index));
+        cluster.await(submit(first, A, "x"));
+        cluster.runFor(1_000);
+
+        assertThat(status(third).haltedIndex()).isZero();
+        assertThat(cluster.await(read(third, A))).isEqualTo("1");
+        third.crash();
+        assertThat(appliedFileOfThird()).doesNotContain("ceiling");
+    }
+
+    /** Returns an empty text if the file is missing. */
+    private String appliedFileOfThird() {
+        return third.disk().files().entrySet().stream()
+                .filter(file -> file.getKey().endsWith("applied"))
+                .map(file -> new String(file.getValue(), US_ASCII))
+                .collect(joining());
     }
 }

@@ -156,10 +156,17 @@ public final class AppliedHistory {
         } catch (DiskFullException e) {
             // If the disk was already full at the halt, the file has no ceiling to remove.
             if (isFileUnreadable || file().read().ceilings().containsKey(machine)) {
-                throw e;
+                deleteFile();
+            } else {
+                file().sync();
             }
-            file().sync();
         }
+    }
+
+    /** Removes all ceilings without needing disk space. The next write restores the evidence, which stays in memory. */
+    private void deleteFile() throws IOException {
+        byId.values().forEach(position -> position.savedIndex = 0);
+        file().delete();
     }
 
     /** Stops the member, because the file shares directories with the log, and a failed fsync must never be retried. */
