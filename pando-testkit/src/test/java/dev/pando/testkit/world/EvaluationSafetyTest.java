@@ -125,6 +125,7 @@ final class EvaluationSafetyTest extends EvaluationScenario {
     @Test
     void clientDoesNotRepeatACommandWhoseSessionEndedInTheMiddleOfItsPacket() {
         deploy(second, list.register(withSum(), 0, () -> second.spendInStateMachine(4_000_000_000L)));
+        cluster.runFor(2_000); // a member redirects clients until a voter has confirmed the results that it replayed
         cluster.await(submit(second, "slow")); // the member's next result is then late
         SimulatedMachine clientHost = cluster.machine();
         ThreadlessClient client = startClient(clientHost, second, 2_000);
