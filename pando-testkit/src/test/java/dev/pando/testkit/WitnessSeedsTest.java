@@ -28,6 +28,16 @@ final class WitnessSeedsTest {
         assertThat(Simulation.run(OPTIONS, SEED)).isEqualTo(result);
     }
 
+    /** In this seed, a host loses power just after its member has closed, and so loses the last commit index. */
+    @Test
+    @Tag("slow")
+    void powerLossAfterAGracefulCloseIsNoViolation() {
+        SimulationOptions options =
+                SimulationOptions.DEFAULT.members(3, 5).witnesses(1).operationsPerSecond(60);
+
+        assertThat(Simulation.run(options, 11800922).violation()).isNull();
+    }
+
     @Test
     void shrinkingKeepsAFullMember() {
         SimulationOptions twoMembers =

@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  *
  * <ul>
  *   <li><em>CloseFinishesCalls</em>: the close leaves no write through that member with an unknown outcome.
- *   <li><em>RestartKnowsOwnWrites</em>: at its next start, the member knows that those writes are committed.
+ *   <li><em>RestartKnowsOwnWrites</em>: at its next start, the member knows that those writes are committed. A
+ *       close does not fsync the commit index, so this check does not apply after a power loss.
  * </ul>
  */
 public final class GracefulCloses {
@@ -33,6 +34,9 @@ public final class GracefulCloses {
     private static final class Run {
         final LocalMember member;
 
+        /** The machine's count of power losses when the member started. */
+        final int powerLosses;
+
         /** The highest index of a write that was acknowledged through the member. */
         long acknowledgedIndex;
 
@@ -44,8 +48,9 @@ public final class GracefulCloses {
 
         boolean hasClosedPromptly;
 
-        Run(LocalMember member) {
+        Run(LocalMember member, int powerLosses) {
             this.member = member;
+            this.powerLosses = powerLosses;
         }
 
         boolean isPrompt(SimulatedMachine machine) {
@@ -60,9 +65,10 @@ public final class GracefulCloses {
 
     /** @param commitIndex the commit index that the member's Raft core starts with */
     void started(SimulatedMachine machine, LocalMember member, long commitIndex) {
-        Run previous = runs.put(machine, new Run(member));
+        Run previous = runs.put(machine, new Run(member, machine.powerLosses()));
         boolean isCleanRestart = previous != null
                 && previous.hasClosedPromptly
+                && previous.powerLosses == machine.powerLosses()
                 && previous.member.self().id().equals(member.self().id())
                 && !hasDiskFault.test(machine);
         if (isCleanRestart && commitIndex < previous.acknowledgedIndex) {

@@ -57,6 +57,7 @@ public final class SimulatedMachine {
     private UnaryOperator<RaftOptions> tuning = UnaryOperator.identity();
     private boolean isWitness;
     private int processes;
+    private int powerLosses;
 
     /** The wall clock's lead over the monotonic clock. */
     private long dateOffsetMs;
@@ -242,6 +243,11 @@ public final class SimulatedMachine {
         return processes;
     }
 
+    /** Returns how often this machine has {@linkplain #crash lost power}. */
+    public int powerLosses() {
+        return powerLosses;
+    }
+
     /**
      * Starts a member.
      *
@@ -398,6 +404,7 @@ public final class SimulatedMachine {
     /** Simulates a power failure. Data that was not fsynced is kept, lost or torn. */
     public void crash() {
         if (process != null) {
+            powerLosses++;
             disk.crash(world.newRandom("crash " + number + " " + processes).nextLong());
             end();
         }
