@@ -8,8 +8,13 @@ import static dev.pando.rocksdb.Scripted.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.RealClock;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -17,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -85,7 +91,7 @@ final class RocksDeletionTest {
                 assertThat(machine.checkpointTo(dir.resolve("later"))).isEmpty();
                 assertThat(read.run()).isEqualTo(500);
             }
-            assertThat(dir.resolve("live")).isDirectoryNotContaining("glob:**.sst");
+            awaitNoTableFiles(dir.resolve("live"));
             machine.run(batch -> batch.family("f").put(bytes("a"), bytes("1")));
             assertThat(machine.read(reader -> all(reader.family("f")))).isEqualTo(List.of("a=1"));
         }
@@ -101,6 +107,25 @@ final class RocksDeletionTest {
                     .hasSize(1);
             assertThatThrownBy(() -> undeclared.run(batch -> batch.dropFamily("default")))
                     .hasMessageContaining("deleteRange(null, null)");
+        }
+    }
+
+    /** RocksDB's flush thread may still hold a file after its flush is visible, and then deletes that file later. */
+    private static void awaitNoTableFiles(Path directory) throws Exception {
+        try (WatchService watch = directory.getFileSystem().newWatchService()) {
+            directory.register(watch, StandardWatchEventKinds.ENTRY_DELETE);
+            while (hasTableFiles(directory)) {
+                WatchKey deletion = watch.poll(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                assertThat(deletion).as("the deletion of a table file").isNotNull();
+                deletion.pollEvents();
+                deletion.reset();
+            }
+        }
+    }
+
+    private static boolean hasTableFiles(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.anyMatch(file -> file.toString().endsWith(".sst"));
         }
     }
 
