@@ -51,6 +51,7 @@ module dev.pando {
             dev.pando.testkit,
             dev.pando.service;
     exports dev.pando.internal.format to
+            dev.pando.service,
             dev.pando.testkit;
     exports dev.pando.internal.limit to
             dev.pando.http,

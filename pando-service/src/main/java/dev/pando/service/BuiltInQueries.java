@@ -5,16 +5,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.OverloadedException;
+import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.KeyLookup;
 import dev.pando.service.tools.Overview;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link BuiltIn} queries of one instance of a service. They begin on the state machine thread. */
@@ -24,9 +28,11 @@ final class BuiltInQueries {
 
     private final Service service;
     private final Collection<RequestStats> stats;
+    private final Function<UUID, @Nullable UsedKey> keys;
     private final Semaphore browsing = new Semaphore(MAX_BROWSING);
 
-    BuiltInQueries(Service service, Collection<RequestStats> stats) {
+    BuiltInQueries(Service service, Collection<RequestStats> stats, Function<UUID, @Nullable UsedKey> keys) {
+        this.keys = keys;
         this.service = service;
         this.stats = stats;
     }
@@ -67,9 +73,16 @@ final class BuiltInQueries {
             case BuiltIn.DESCRIBE -> () -> ExactJson.treeOf(describe(store));
             case BuiltIn.PREPARE ->
                 () -> ExactJson.treeOf(prepare(ExactJson.convert(query.arguments(), BuiltIn.Unprepared.class)));
+            case BuiltIn.FIND_KEY -> beginLookup(ExactJson.convert(query.arguments(), KeyLookup.class));
             case BuiltIn.BROWSE -> store == null ? rejection(notBrowsable()) : beginBrowse(query, store);
             default -> rejection("This member's release of Pando does not know the built-in query. Upgrade it.");
         };
+    }
+
+    /** Only the state machine thread may read the keys, so the lookup happens before the read runs. */
+    private ConcurrentQueryable.Read<JsonNode> beginLookup(KeyLookup lookup) {
+        UsedKey used = keys.apply(lookup.id());
+        return () -> lookup.resultFor(used);
     }
 
     private static ConcurrentQueryable.Read<JsonNode> rejection(String message) {

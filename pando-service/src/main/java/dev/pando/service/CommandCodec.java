@@ -5,8 +5,10 @@ import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.KeyLookup;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -75,10 +77,21 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
     @Override
     public AccessRole requiredRole(byte[] encoded, AccessRole usual) {
         if (usual == AccessRole.READ) {
-            String builtIn = QueryCodec.readBuiltInName(ByteBuffer.wrap(encoded));
+            ByteBuffer bytes = ByteBuffer.wrap(encoded);
+            String builtIn = QueryCodec.readBuiltInName(bytes);
+            if (BuiltIn.FIND_KEY.equals(builtIn)) {
+                return roleOf(ExactJson.convert(ExactJson.parse(Frame.readJson(bytes)), KeyLookup.class));
+            }
             return BuiltIn.BROWSE.equals(builtIn) ? AccessRole.ADMIN : usual;
         }
         return Objects.requireNonNullElse(typeIn(encoded).role(), usual);
+    }
+
+    /** A lookup reveals a command's result, so it needs at least that command's role. */
+    private AccessRole roleOf(KeyLookup lookup) {
+        boolean isForAdmins = service.declarations().named(lookup.command()) instanceof RequestType type
+                && type.role() == AccessRole.ADMIN;
+        return isForAdmins ? AccessRole.ADMIN : AccessRole.WRITE;
     }
 
     @Override

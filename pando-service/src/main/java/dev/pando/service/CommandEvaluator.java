@@ -2,7 +2,9 @@ package dev.pando.service;
 
 import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
+import dev.pando.HandlerFailedException;
 import dev.pando.NotDoneException;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.CommandCodec.Keyed;
 import dev.pando.service.effects.Effect;
@@ -11,7 +13,7 @@ import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.EffectStore;
-import dev.pando.service.tools.Rejection;
+import dev.pando.service.tools.Frame;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,13 +51,24 @@ final class CommandEvaluator<W> {
     /** See {@link Evaluator#evaluate}. */
     Effect evaluate(TransactionBatch batch, byte[] encoded, long session) {
         HandlerRun run = batch.startRun(timeoutNanos, session);
+        RequestKey key = Frame.keyOf(encoded);
+        UsedKey used = key == null ? null : findUse(batch, key);
+        if (key != null && used != null) {
+            return duplicate(run, Frame.nameOf(encoded), key, used);
+        }
         Request request = decode(encoded);
         if (request.requiredVersion > batch.version) {
-            throw new NotDoneException("The " + request.type + " needs version " + request.requiredVersion + " of "
+            throw new NotDoneException("The " + request.type + RejectionMarks.NEEDS_VERSION + request.requiredVersion
+                    + " of "
                     + service + ", but version " + batch.version + " is active, so it was not run. The status names"
                     + " any member that is not upgraded, and any migration that has failed.");
         }
-        return request.key == null ? handle(batch, run, request) : handleOnce(batch, run, request, request.key);
+        return key == null ? handle(batch, run, request) : handleWithNewKey(batch, run, request, key);
+    }
+
+    private @Nullable UsedKey findUse(TransactionBatch batch, RequestKey key) {
+        UsedKey inBatch = batch.newKeys.get(key.id());
+        return inBatch != null ? inBatch : keys.find(key.id());
     }
 
     private Request decode(byte[] encoded) {
@@ -65,24 +78,33 @@ final class CommandEvaluator<W> {
             RequestType type = service.declarations().request(command.getClass());
             return new Request(type, command, Keyed.keyOf(decoded), type.requiredVersion(command));
         } catch (Throwable thrown) {
-            throw new NotDoneException("The leader cannot decode the command for " + service + ", so it was not run: "
-                    + Causes.describe(thrown));
+            throw undecodable(thrown);
         }
     }
 
-    private Effect handleOnce(TransactionBatch batch, HandlerRun run, Request request, RequestKey key) {
-        UsedKey used = batch.newKeys.containsKey(key.id()) ? batch.newKeys.get(key.id()) : keys.find(key.id());
+    private NotDoneException undecodable(Throwable cause) {
+        return new NotDoneException("The leader " + RejectionMarks.UNDECODABLE + " for " + service
+                + ", so it was not run: " + Causes.describe(cause));
+    }
+
+    /** Responds to a retry without decoding it, because only the release that ran the command may be able to. */
+    private Effect duplicate(HandlerRun run, String name, RequestKey key, UsedKey used) {
+        if (!Declarations.isName(name)) {
+            throw undecodable(Frame.malformed());
+        }
+        if (used.fingerprint != key.fingerprint()) {
+            return run.toRejection(name, Effect.Ending.REJECTED, RequestKey.REUSED);
+        }
+        run.setOutcome(used.outcome);
+        return run.toEffect(name, null, NO_CHANGES);
+    }
+
+    private Effect handleWithNewKey(TransactionBatch batch, HandlerRun run, Request request, RequestKey key) {
         try {
-            key.check(used, keys.size() + batch.newKeys.size(), service.name());
-            if (used == null) {
-                store.checkNewKey();
-            }
+            key.check(null, keys.size() + batch.newKeys.size(), service.name());
+            store.checkNewKey();
         } catch (CommandRejectedException e) {
             return rejection(run, request, e);
-        }
-        if (used != null) {
-            run.setOutcome(used.outcome);
-            return run.toEffect(request.type.name(), null, NO_CHANGES);
         }
         Effect effect = handle(batch, run, request);
         if (effect.key() != null) {
@@ -132,10 +154,12 @@ final class CommandEvaluator<W> {
 
     private Effect failure(TransactionBatch batch, HandlerRun run, Request request, Throwable thrown) {
         Throwable cause = run.causeOf(thrown);
-        if (cause instanceof CommandRejectedException rejected && !run.hasExceededLimit()) {
+        boolean isFault = run.hasExceededLimit() || cause instanceof HandlerFailedException;
+        if (cause instanceof CommandRejectedException rejected && !isFault) {
             return rejection(run, request, rejected);
         }
-        String summary = "The " + request.type + " of " + service + Rejection.FAILED;
+        // The HTTP servers of release 0.6 recognize a failure by this sentence.
+        String summary = "The " + request.type + " of " + service + " failed, and changed nothing.";
         String reason =
                 run.hasExceededLimit() ? cause.getMessage() : "Cause: " + Causes.describe(cause, request.type.type());
         batch.leader.logError(summary, cause);

@@ -135,12 +135,17 @@ final class Declarations {
         if (byName.get(name) instanceof RequestType request && kind.isAssignableFrom(request.type())) {
             return request;
         }
-        if (!NAME.matcher(name).matches()) {
+        if (!isName(name)) {
             throw Frame.malformed();
         }
         throw new IllegalArgumentException("Service '" + service + "' has no "
                 + kind.getSimpleName().toLowerCase(Locale.ROOT) + " '" + name
                 + "' on this member. Upgrade the members to a release that declares it.");
+    }
+
+    /** Returns whether any release could declare a request with this name. */
+    static boolean isName(String name) {
+        return NAME.matcher(name).matches();
     }
 
     /** Finds the command or query whose name a person has typed, or lists the known names. */

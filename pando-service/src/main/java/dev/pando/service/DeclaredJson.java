@@ -10,6 +10,7 @@ import dev.pando.Queries;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.JsonService;
+import dev.pando.service.tools.KeyLookup;
 import dev.pando.service.tools.Reply;
 import dev.pando.service.values.JsonSchemas;
 import java.time.Duration;
@@ -64,8 +65,19 @@ record DeclaredJson(Service service) implements JsonService {
         @Override
         public CompletableFuture<Reply> submit(String command, byte[] json, @Nullable String key) {
             return Futures.convert(
-                    () -> machine.submitAsync(commandOf(command, json, key)),
-                    outcome -> Reply.of(command, encode(command, outcome)));
+                    () -> start(command, json, key), outcome -> Reply.of(command, encode(command, outcome)));
+        }
+
+        private CompletableFuture<Outcome> start(String name, byte[] json, @Nullable String key) {
+            KeyedRetries retries = new KeyedRetries(service, queries);
+            Command<?> command;
+            try {
+                command = commandOf(name, json, key);
+            } catch (IllegalArgumentException rejection) {
+                KeyLookup lookup = KeyLookup.ofJson(name, json, key);
+                return lookup == null ? CompletableFuture.failedFuture(rejection) : retries.find(lookup, rejection);
+            }
+            return retries.recover(command, machine.submitAsync(command));
         }
 
         private Command<?> commandOf(String name, byte[] json, @Nullable String key) {

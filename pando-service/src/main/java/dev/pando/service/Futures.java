@@ -28,6 +28,26 @@ final class Futures {
         }
     }
 
+    /**
+     * Returns a future that ends as the call does, except that a failure is replaced by the call that a fallback starts
+     * for it. Cancellation and waiting are as with {@link #convert}.
+     */
+    static <T> CompletableFuture<T> recover(
+            CompletableFuture<T> call, Function<Throwable, CompletableFuture<T>> fallback) {
+        CompletableFuture<T> result = call.newIncompleteFuture();
+        onEnd(result, () -> cancelIfPending(call));
+        CompletableFuture<?> unused = call.whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(value);
+                return;
+            }
+            CompletableFuture<T> next = convert(() -> fallback.apply(failure), Function.identity());
+            onValue(next, result, result::complete);
+            onEnd(result, () -> cancelIfPending(next));
+        });
+        return result;
+    }
+
     private static void cancelIfPending(CompletableFuture<?> call) {
         if (!call.isDone()) {
             call.cancel(false);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pando.CommandRejectedException;
 import dev.pando.Consistency;
 import dev.pando.Machine;
+import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Queries;
 import dev.pando.service.keys.RequestKey;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a service through the handle of its state machine, and turns outcomes into results and errors. Immutable. */
@@ -23,6 +23,7 @@ final class MachineClient implements ServiceClient {
     private final Service service;
     private final Machine<Command<?>, Outcome> machine;
     private final Queries<Query<?>, EncodedOutcome> queries;
+    private final KeyedRetries retries;
     private final @Nullable RequestKeying key;
 
     MachineClient(Service service, Machine<Command<?>, Outcome> machine) {
@@ -33,6 +34,7 @@ final class MachineClient implements ServiceClient {
         this.service = service;
         this.machine = machine;
         this.queries = machine.queries(service.queries());
+        this.retries = new KeyedRetries(service, queries);
         this.key = key;
     }
 
@@ -49,19 +51,22 @@ final class MachineClient implements ServiceClient {
 
     @Override
     public <R extends @Nullable Object> R submit(Command<R> command) {
-        return resultOf(command, outcomeOf(() -> machine.submit(prepare(command))));
+        return resultOf(command, outcomeOf(prepare(command), null));
     }
 
     @Override
     public <R extends @Nullable Object> R submit(Command<R> command, Duration timeout) {
-        return resultOf(command, outcomeOf(() -> machine.submit(prepare(command), timeout)));
+        Objects.requireNonNull(timeout, "timeout");
+        return resultOf(command, outcomeOf(prepare(command), timeout));
     }
 
-    /** A state machine's handle warns against a retry, because it does not know of the key. */
-    private Outcome outcomeOf(Supplier<Outcome> call) {
+    /** @param timeout null for the default */
+    private Outcome outcomeOf(Command<?> prepared, @Nullable Duration timeout) {
         try {
-            return call.get();
-        } catch (OutcomeUnknownException e) {
+            return timeout == null ? machine.submit(prepared) : machine.submit(prepared, timeout);
+        } catch (NotDoneException e) {
+            return retries.recover(prepared, e, timeout);
+        } catch (OutcomeUnknownException e) { // the handle warns against a retry, because it does not know of the key
             if (key == null) {
                 throw e;
             }
@@ -73,7 +78,11 @@ final class MachineClient implements ServiceClient {
 
     @Override
     public <R extends @Nullable Object> CompletableFuture<R> submitAsync(Command<R> command) {
-        return Futures.convert(() -> machine.submitAsync(prepare(command)), outcome -> resultOf(command, outcome));
+        return Futures.convert(() -> start(prepare(command)), outcome -> resultOf(command, outcome));
+    }
+
+    private CompletableFuture<Outcome> start(Command<?> prepared) {
+        return retries.recover(prepared, machine.submitAsync(prepared));
     }
 
     private Command<?> prepare(Command<?> command) {

@@ -5,6 +5,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
+import dev.pando.service.keys.KeyTable;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.tools.BuiltIn;
 import java.util.LinkedHashMap;
@@ -27,8 +28,10 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
         this.handlers = handlers;
         this.service = handlers.service();
         service.declarations().requests().forEach(request -> stats.put(request.name(), new RequestStats(request)));
-        this.builtIns = new BuiltInQueries(service, stats.values());
+        this.builtIns = new BuiltInQueries(service, stats.values(), id -> keys().find(id));
     }
+
+    abstract KeyTable keys();
 
     /** Returns the counters of a declared request; null for any other name. Called by any thread. */
     final @Nullable RequestStats findStats(String name) {

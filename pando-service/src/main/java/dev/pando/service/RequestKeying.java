@@ -24,7 +24,7 @@ record RequestKeying(UUID id, @Nullable String request) {
 
     Command<?> apply(Service service, RequestType type, Command<?> command) {
         long content = request == null ? type.body().fingerprint(command) : Fingerprint.ofText(request);
-        long fingerprint = Fingerprint.combine(Fingerprint.ofText(type.name()), content);
+        long fingerprint = Fingerprint.ofCommand(type.name(), content);
         return new CommandCodec.Keyed(new RequestKey(id, fingerprint, service.keyLimits()), command);
     }
 }

@@ -7,7 +7,6 @@ import dev.pando.CommandRejectedException;
 import dev.pando.internal.evolution.EncodedResult;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.service.CommandCodec.Keyed;
-import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
 import java.io.UncheckedIOException;
@@ -34,8 +33,6 @@ abstract class ServiceMachine<W, V> extends QueryableService<V> {
 
     /** See {@link Store#inspect}. */
     abstract <T> T inspect(Store.Work<V, T> work) throws Exception;
-
-    abstract KeyTable keys();
 
     /** See {@link Store#migrate}. */
     void migrate(CommandContext context) {}

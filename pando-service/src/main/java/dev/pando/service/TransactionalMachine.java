@@ -15,6 +15,7 @@ import dev.pando.internal.service.Evaluator;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.EffectChain;
 import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.store.EffectStore;
 import java.io.IOException;
@@ -167,7 +168,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
             if (effect.name().equals(Effect.MIGRATION)) {
                 store.applyFailedMigration();
             }
-            throw new CommandRejectedException(new String(effect.outcome(), UTF_8));
+            throw effect.toRejection();
         }
         if (effect.changes().length > 0) {
             applyChanges(effect);
@@ -228,6 +229,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         store.records().write(Map.of(LAST_EFFECT, Codec.longs().encode(applied.lastId())), List.of());
         store.endBatch();
         publishReadyVersion();
+    }
+
+    @Override
+    KeyTable keys() {
+        return keys;
     }
 
     @Override

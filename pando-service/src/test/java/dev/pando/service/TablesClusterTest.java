@@ -3,7 +3,7 @@ package dev.pando.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.CommandRejectedException;
+import dev.pando.HandlerFailedException;
 import dev.pando.Member;
 import dev.pando.QuotaExceededException;
 import dev.pando.Raft;
@@ -67,7 +67,7 @@ final class TablesClusterTest {
             jobs.submit(add("first"));
 
             assertThatThrownBy(() -> jobs.submit(add("")))
-                    .isExactlyInstanceOf(CommandRejectedException.class)
+                    .isExactlyInstanceOf(HandlerFailedException.class)
                     .hasMessageContaining("a bug");
             assertThatThrownBy(() -> jobs.withKey("k").submit(add("second")))
                     .isInstanceOf(QuotaExceededException.class);

@@ -3,11 +3,13 @@ package dev.pando.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pando.AccessDeniedException;
 import dev.pando.AccessRole;
 import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
+import dev.pando.HandlerFailedException;
 import dev.pando.Machine;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
@@ -19,6 +21,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.Status.Failure;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.Counters.All;
 import dev.pando.service.Counters.Declined;
@@ -99,12 +102,31 @@ final class TransactionalClusterTest {
 
                 assertThat(calls.get(0).join()).isEqualTo("1");
                 assertThatThrownBy(calls.get(1)::join)
-                        .hasCauseExactlyInstanceOf(CommandRejectedException.class)
+                        .hasCauseExactlyInstanceOf(HandlerFailedException.class)
                         .hasMessageContaining("OutOfMemoryError: too much");
                 assertThatThrownBy(calls.get(2)::join).hasCause(new Declined("no"));
                 assertThatThrownBy(calls.get(3)::join).hasCause(new QuotaExceededException("full"));
                 assertThat(calls.get(4).join()).isEqualTo("2");
                 assertThat(service.read(new All())).doesNotContainKey("undone");
+            }
+        }
+    }
+
+    @Test
+    void classOfARejectionDoesNotDependOnItsMessage() {
+        try (TestCluster cluster = TestCluster.start(1, options(app.handlers()))) {
+            for (ServiceClient service : List.of(on(cluster.member(0)), Counters.SERVICE.of(cluster.newClient()))) {
+                Throwable bug = catchThrowable(() -> service.submit(app.throwing(new ArithmeticException("bug"))));
+                assertThat(bug).isExactlyInstanceOf(HandlerFailedException.class);
+                assertThat(bug.getMessage()).doesNotContain(RejectionMarks.HANDLER_FAILED);
+
+                for (String message : List.of(bug.getMessage(), "No." + RejectionMarks.HANDLER_FAILED)) {
+                    assertThatThrownBy(() -> service.submit(app.throwing(new CommandRejectedException(message))))
+                            .isExactlyInstanceOf(CommandRejectedException.class)
+                            .hasMessageStartingWith(message);
+                }
+                assertThatThrownBy(() -> service.submit(app.throwing(new HandlerFailedException("of another service"))))
+                        .isExactlyInstanceOf(HandlerFailedException.class);
             }
         }
     }

@@ -118,15 +118,27 @@ public final class CallCommand extends ServiceCommand {
     }
 
     private void call(RemoteService service, String name) throws IOException {
-        BuiltIn.Prepared request = service.prepare(new BuiltIn.Unprepared(name, textOf(body), key));
+        BuiltIn.Unprepared typed = new BuiltIn.Unprepared(name, textOf(body), key);
+        BuiltIn.Prepared request;
+        try {
+            request = service.prepare(typed);
+        } catch (IllegalArgumentException rejection) {
+            Reply first = service.firstReply(typed, rejection);
+            isCommand = true;
+            printReply(first, !first.value().isNull());
+            return;
+        }
         isCommand = request.kind() == JsonService.Kind.COMMAND;
-        Reply reply = send(service, name, request);
+        printReply(send(service, name, request), request.hasResult());
+    }
+
+    private void printReply(Reply reply, boolean hasResult) {
         if (reply.error() != null) {
             throw declaredError(reply.error(), reply);
         }
         if (json) {
-            print(Json.object().set("result", request.hasResult() ? reply.value() : null));
-        } else if (request.hasResult()) {
+            print(Json.object().set("result", hasResult ? reply.value() : null));
+        } else if (hasResult) {
             print(reply.value());
         }
     }

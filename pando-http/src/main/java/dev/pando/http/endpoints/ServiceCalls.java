@@ -5,6 +5,7 @@ import dev.pando.http.context.ServerContext;
 import dev.pando.http.json.Json;
 import dev.pando.http.json.Utf8;
 import dev.pando.http.problem.ClientText;
+import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.Exchange;
 import dev.pando.http.request.Route;
@@ -50,13 +51,27 @@ final class ServiceCalls {
     }
 
     private void submit(Exchange exchange, JsonService.Request command) {
+        CompletableFuture<Reply> reply = start(exchange, command.name());
+        exchange.then(ServiceProblems.ofCommand(reply), done -> respond(exchange, command.hasResult(), done));
+    }
+
+    /** Responds to a keyed command that this release does not declare. Another release may have applied it. */
+    void submitUndeclared(Exchange exchange, String command, ProblemException notFound) {
+        CompletableFuture<Reply> reply = start(exchange, command).exceptionally(failure -> {
+            ProblemException problem = ProblemException.of(failure);
+            throw problem.problem() == Problem.OUTCOME_UNKNOWN ? problem : notFound;
+        });
+        exchange.then(
+                ServiceProblems.ofCommand(reply),
+                done -> respond(exchange, !done.value().isNull(), done));
+    }
+
+    private CompletableFuture<Reply> start(Exchange exchange, String command) {
         String key = exchange.header(SessionEndpoints.HEADER)
                 .map(Utf8::ofHeader)
                 .map(ServiceCalls::unquote)
                 .orElse(null);
-        CompletableFuture<Reply> reply =
-                withJson(exchange, json -> context.within(calls.submit(command.name(), json, key)));
-        exchange.then(ServiceProblems.ofCommand(reply), done -> respond(exchange, command, done));
+        return withJson(exchange, json -> context.within(calls.submit(command, json, key)));
     }
 
     /** Removes the quotes around an entity tag, or around an Idempotency-Key in the form that its specification has. */
@@ -89,7 +104,7 @@ final class ServiceCalls {
         });
         exchange.then(ServiceProblems.ofQuery(reply), done -> {
             exchange.header("ETag", "\"" + Long.toHexString(done.checksum()) + "\"");
-            respond(exchange, query, done);
+            respond(exchange, query.hasResult(), done);
         });
     }
 
@@ -113,11 +128,11 @@ final class ServiceCalls {
         }
     }
 
-    private static void respond(Exchange exchange, JsonService.Request request, Reply reply) {
+    private static void respond(Exchange exchange, boolean hasResult, Reply reply) {
         if (reply.error() != null) {
             throw ServiceProblems.declared(reply.error(), reply);
         }
-        if (request.hasResult()) {
+        if (hasResult) {
             exchange.respond(200, Exchange.JSON, ExactJson.bytes(reply.value()));
         } else {
             exchange.respond(204);

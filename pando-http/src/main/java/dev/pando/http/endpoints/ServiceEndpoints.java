@@ -145,9 +145,23 @@ final class ServiceEndpoints {
         List<String> paths = served.service.requests().stream()
                 .map(request -> ServicePaths.of(served.service, request))
                 .toList();
-        throw new ProblemException(
+        ProblemException notFound = new ProblemException(
                 Problem.NOT_FOUND,
                 "Service '" + name + "' has no such command or query. It has: " + String.join(", ", paths) + ".");
+        String commands = name + "/commands/";
+        boolean mayBeRetry = exchange.parameter().startsWith(commands)
+                && exchange.header(SessionEndpoints.HEADER).isPresent()
+                && exchange.rights().hasOnMachine(AccessRole.WRITE, name);
+        if (!mayBeRetry) {
+            throw notFound;
+        }
+        String command = exchange.parameter().substring(commands.length());
+        boolean isDeclared = served.service.requests().stream()
+                .anyMatch(request -> request.name().equals(command));
+        if (isDeclared) { // its own route checks its role
+            throw notFound;
+        }
+        new ServiceCalls(context, served.service, served.calls).submitUndeclared(exchange, command, notFound);
     }
 
     private ProblemException notServed(Exchange exchange, String name) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
+import dev.pando.HandlerFailedException;
 import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -43,6 +44,16 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
     /** Creates a state machine's own response: a result or a rejection. */
     public CommandOutcome(@Nullable R value, @Nullable String rejection) {
         this(value, rejection, false);
+    }
+
+    /** Returns the outcome of a command that its state machine has rejected. {@link #get} throws the same class. */
+    public static <R> CommandOutcome<R> rejected(CommandRejectedException rejection) {
+        String reason = Objects.requireNonNullElse(rejection.getMessage(), "The command was rejected.");
+        if (rejection instanceof HandlerFailedException) {
+            return new CommandOutcome<>(null, reason + RejectionMarks.HANDLER_FAILED);
+        }
+        boolean imitatesMark = reason.endsWith(RejectionMarks.HANDLER_FAILED);
+        return new CommandOutcome<>(null, imitatesMark ? reason + " " : reason);
     }
 
     /** Returns the outcome of a command that was rejected before it entered the log. */
@@ -150,6 +161,10 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
         R result = value;
         if (result == null) {
             String reason = String.valueOf(rejection);
+            if (!isNotDone && reason.endsWith(RejectionMarks.HANDLER_FAILED)) {
+                int end = reason.length() - RejectionMarks.HANDLER_FAILED.length();
+                throw new HandlerFailedException(reason.substring(0, end));
+            }
             if (reason.startsWith(RejectionMarks.QUOTA)) {
                 throw new QuotaExceededException(reason.substring(RejectionMarks.QUOTA.length()));
             }

@@ -1,6 +1,7 @@
 package dev.pando.internal.command;
 
 import dev.pando.MachineType;
+import dev.pando.internal.format.RejectionMarks;
 import java.util.Objects;
 
 /** Encodes the application's commands and queries on the calling thread. */
@@ -27,7 +28,8 @@ public final class Commands {
 
     /** Describes a command that needs a version of its state machine that is not active. */
     public static String versionTooLow(String machine, int required, int active) {
-        return "The command needs version " + required + " of state machine '" + machine + "', but version " + active
+        return "The command" + RejectionMarks.NEEDS_VERSION + required + " of state machine '" + machine
+                + "', but version " + active
                 + " is active, so it was not submitted. Retry once all members are upgraded; the status names those that"
                 + " are awaited.";
     }

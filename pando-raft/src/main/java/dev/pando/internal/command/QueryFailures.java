@@ -7,6 +7,7 @@ import dev.pando.CommandRejectedException;
 import dev.pando.CompactedException;
 import dev.pando.EntryTooLargeException;
 import dev.pando.GroupExistsException;
+import dev.pando.HandlerFailedException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.InvalidDataException;
 import dev.pando.JoinException;
@@ -79,6 +80,7 @@ public final class QueryFailures {
             pando(CommandRejectedException.class, (message, index) -> new CommandRejectedException(message)),
             pando(EntryTooLargeException.class, (message, index) -> new EntryTooLargeException(message)),
             pando(GroupExistsException.class, (message, index) -> new GroupExistsException(message)),
+            pando(HandlerFailedException.class, (message, index) -> new HandlerFailedException(message)),
             pando(InterruptedOperationException.class, (message, index) -> new InterruptedOperationException(message)),
             pando(ClusterReplacedException.class, (message, index) -> new ClusterReplacedException(message)),
             pando(InvalidDataException.class, (message, index) -> new InvalidDataException(message)),

@@ -5,12 +5,21 @@ package dev.pando.internal.format;
  * code, so these kinds travel as part of the message. The code that writes a message and the code that recognizes it
  * share the constant.
  *
- * <p>Clients of other releases recognize {@link #QUOTA}, so it must never change. Only the testkit recognizes the other
- * phrases. Its simulated clients and operators use the released wire format, which has no type for these kinds.
+ * <p>Clients of other releases recognize the first four phrases, so these must never change. Only the testkit recognizes
+ * the others. Its simulated clients and operators use the released wire format, which has no type for these kinds.
  */
 public final class RejectionMarks {
     /** Starts the rejection of a command that would exceed a state machine's quota. */
     public static final String QUOTA = "Quota exceeded. ";
+
+    /** Ends the encoded rejection of a command whose handler has failed. Callers since 0.7 do not see it. */
+    public static final String HANDLER_FAILED = " (handler failure)";
+
+    /** Occurs in the rejection of a command that a member cannot decode. */
+    public static final String UNDECODABLE = "cannot decode the command";
+
+    /** Occurs in the rejection of a command whose version is not active. */
+    public static final String NEEDS_VERSION = " needs version ";
 
     /** Starts the error of a member that the cluster did not admit. */
     public static final String JOIN_REJECTED = "The cluster refused the join request. ";

@@ -18,6 +18,7 @@ import dev.pando.internal.command.Commands;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
@@ -254,8 +255,7 @@ public final class CommandValidator {
         try {
             return checkCommand(type, payload, level, version);
         } catch (Throwable e) { // decoding changes no state, so even an Error fails only this command
-            // The recipes of other releases recognize this wording: see NewerFeature.
-            return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: "
+            return "State machine '" + type.name() + "' " + RejectionMarks.UNDECODABLE + ", so it was not submitted: "
                     + Failures.describe(e);
         } finally {
             tracker.exit();

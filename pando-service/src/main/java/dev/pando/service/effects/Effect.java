@@ -1,8 +1,10 @@
 package dev.pando.service.effects;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.HandlerFailedException;
 import dev.pando.service.keys.RequestKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,6 +48,12 @@ public record Effect(
 
     public boolean changesNothing() {
         return changes.length == 0 && wakes.isEmpty();
+    }
+
+    /** Returns the exception for the caller of a handler that has not {@link Ending#RETURNED}. */
+    public CommandRejectedException toRejection() {
+        String message = new String(outcome, UTF_8);
+        return ending == Ending.FAILED ? new HandlerFailedException(message) : new CommandRejectedException(message);
     }
 
     int encodedBytes() {

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param fingerprint identifies the command, to detect that the key is used for another one
  */
 public record RequestKey(UUID id, long fingerprint, KeyLimits limits) {
-    /** Starts the rejection of a key that was used for another command. */
-    public static final String REUSED = "The request key was already used for a different command.";
+    /** The rejection of a key that was used for another command. Other releases recognize it, so it never changes. */
+    public static final String REUSED = "The request key was already used for a different command. Use a new key for"
+            + " each request. If retries differ, as in a timestamp, use withKey(key, request).";
 
     private static final int MAX_LENGTH = 256;
     public static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
@@ -46,8 +47,7 @@ public record RequestKey(UUID id, long fingerprint, KeyLimits limits) {
      */
     public void check(@Nullable UsedKey used, int keptKeys, String service) {
         if (used != null && used.fingerprint != fingerprint) {
-            throw new CommandRejectedException(REUSED + " Use a new"
-                    + " key for each request. If retries differ, as in a timestamp, use withKey(key, request).");
+            throw new CommandRejectedException(REUSED);
         }
         if (used == null && keptKeys >= limits.maxKeys()) {
             throw new QuotaExceededException("Service '" + service + "' keeps " + keptKeys

@@ -22,6 +22,9 @@ public record BuiltIn(String name, JsonNode arguments) {
     /** Reads the data, as a {@link Browse} specifies. It needs the role {@code admin}. */
     public static final String BROWSE = "browse";
 
+    /** Runs a {@link KeyLookup}. It needs the role of the command. */
+    public static final String FIND_KEY = "find-key";
+
     private static final String INVALID = "invalid";
     private static final String FIELD = "field";
 

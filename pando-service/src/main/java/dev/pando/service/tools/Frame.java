@@ -2,7 +2,9 @@ package dev.pando.service.tools;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.pando.service.keys.RequestKey;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding that commands and queries share: a form byte, the length of the declared name in one byte, that name,
@@ -64,6 +66,19 @@ public final class Frame {
         byte[] json = new byte[bytes.remaining()];
         bytes.get(json);
         return json;
+    }
+
+    /** Returns the name in a frame that has one. */
+    public static String nameOf(byte[] frame) {
+        return readName(ByteBuffer.wrap(frame).position(1));
+    }
+
+    /** Returns the request key in a frame; null if the bytes are not a {@link #KEYED} frame. */
+    public static @Nullable RequestKey keyOf(byte[] frame) {
+        if (frame.length < 2 || frame[0] != KEYED || frame.length < headerOffset(frame) + RequestKey.BYTES) {
+            return null;
+        }
+        return RequestKey.decode(ByteBuffer.wrap(frame).position(headerOffset(frame)));
     }
 
     public static int headerOffset(byte[] frame) {

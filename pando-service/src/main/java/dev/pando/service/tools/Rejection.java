@@ -1,10 +1,10 @@
 package dev.pando.service.tools;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.HandlerFailedException;
 import dev.pando.service.keys.RequestKey;
-import java.util.regex.Pattern;
 
-/** Why a service has rejected a command. All kinds have one exception class, so their messages tell them apart. */
+/** Why a service has rejected a command. */
 public enum Rejection {
     /** The handler or the store has rejected the command on purpose. */
     REJECTED,
@@ -15,17 +15,10 @@ public enum Rejection {
     /** The request key was used for another command. */
     KEY_REUSED;
 
-    /** Ends the first sentence of the message for {@link #HANDLER_FAILED}. */
-    public static final String FAILED = " failed, and changed nothing.";
-
-    private static final Pattern OF_FAILURE =
-            Pattern.compile("The command '[^']+' \\([^)]*\\) of service .{1,100}?" + Pattern.quote(FAILED));
-
     public static Rejection of(CommandRejectedException rejection) {
-        String message = String.valueOf(rejection.getMessage());
-        if (message.startsWith(RequestKey.REUSED)) {
-            return KEY_REUSED;
+        if (rejection instanceof HandlerFailedException) {
+            return HANDLER_FAILED;
         }
-        return OF_FAILURE.matcher(message).lookingAt() ? HANDLER_FAILED : REJECTED;
+        return RequestKey.REUSED.equals(rejection.getMessage()) ? KEY_REUSED : REJECTED;
     }
 }

@@ -1,5 +1,7 @@
 package dev.pando.service.tools;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Codec;
 import dev.pando.Consistency;
@@ -11,6 +13,7 @@ import dev.pando.Queries;
 import dev.pando.QueryType;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.store.Browse;
+import org.jspecify.annotations.Nullable;
 
 /** Calls a service from a process that lacks its classes. The members check and encode the JSON. Thread-safe. */
 public final class RemoteService {
@@ -42,8 +45,29 @@ public final class RemoteService {
     /** @param consistency applies if the request is a query */
     public Reply call(String name, BuiltIn.Prepared request, Consistency consistency) {
         boolean isCommand = request.kind() == JsonService.Kind.COMMAND;
-        byte[] outcome = isCommand ? commands.submit(request.frame()) : queries.read(request.frame(), consistency);
+        byte[] outcome = isCommand ? submit(request.frame()) : queries.read(request.frame(), consistency);
         return Reply.of(name, outcome);
+    }
+
+    private byte[] submit(byte[] frame) {
+        try {
+            return commands.submit(frame);
+        } catch (NotDoneException rejection) {
+            return firstOutcome(KeyLookup.isNeededAfter(rejection) ? KeyLookup.ofFrame(frame) : null, rejection);
+        }
+    }
+
+    /** Returns the first reply to a keyed command that {@link #prepare} has rejected, or else throws. */
+    public Reply firstReply(BuiltIn.Unprepared request, IllegalArgumentException rejection) {
+        KeyLookup lookup = KeyLookup.ofJson(request.request(), request.json().getBytes(UTF_8), request.key());
+        return Reply.of(request.request(), firstOutcome(lookup, rejection));
+    }
+
+    private byte[] firstOutcome(@Nullable KeyLookup lookup, RuntimeException rejection) {
+        if (lookup == null) {
+            throw rejection;
+        }
+        return lookup.firstOutcome(rejection, () -> queries.read(Frame.encode(lookup.toQuery())));
     }
 
     /** @throws IllegalArgumentException if the request does not fit the service's data */

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class Fingerprint {
     /** The token that {@link SetMarker} puts at the start of a set. */
     private static final Object SET = new Object();
+
+    /** Where tokens come from. JSON from outside does not tell which Java type a decimal has. */
+    private enum Source {
+        VALUE,
+        JSON_WITH_DOUBLES,
+        JSON_WITH_BIG_DECIMALS
+    }
 
     private Fingerprint() {}
 
@@ -53,19 +61,44 @@ public final class Fingerprint {
             type.write(value, new SetMarker(tokens));
             JsonParser in = tokens.asParser();
             in.nextToken();
-            return read(in);
+            return read(in, Source.VALUE);
         } catch (IOException e) {
             throw type.encodingFailed(e);
         }
     }
 
-    private static long read(JsonParser in) throws IOException {
+    /** @param content the checksum of the command, or of the text that its caller compares instead */
+    public static long ofCommand(String name, long content) {
+        return combine(ofText(name), content);
+    }
+
+    /**
+     * Returns the likely checksums of the request that JSON from outside would decode to, without knowing its type.
+     * None matches if the type has a set, or changes a value. The list is empty if the text is not JSON.
+     */
+    public static List<Long> candidatesOf(byte[] json) {
+        try {
+            return List.of(ofJson(json, Source.JSON_WITH_DOUBLES), ofJson(json, Source.JSON_WITH_BIG_DECIMALS));
+        } catch (IOException | NumberFormatException e) {
+            return List.of();
+        }
+    }
+
+    private static long ofJson(byte[] json, Source source) throws IOException {
+        try (JsonParser in = TypedJson.parserOf(json)) {
+            in.nextToken();
+            return read(in, source);
+        }
+    }
+
+    private static long read(JsonParser in, Source source) throws IOException {
         return switch (in.currentToken()) {
-            case START_OBJECT -> readObject(in);
-            case START_ARRAY -> readArray(in);
+            case START_OBJECT -> readObject(in, source);
+            case START_ARRAY -> readArray(in, source);
             case VALUE_NULL -> 0;
             case VALUE_EMBEDDED_OBJECT -> in.getEmbeddedObject() instanceof byte[] bytes ? ofBytes(bytes) : 1;
-            case VALUE_NUMBER_FLOAT -> ofDecimal(in.getNumberValue());
+            case VALUE_NUMBER_FLOAT ->
+                ofDecimal(source == Source.JSON_WITH_BIG_DECIMALS ? in.getDecimalValue() : in.getNumberValue());
             default -> ofText(in.getText());
         };
     }
@@ -77,21 +110,24 @@ public final class Fingerprint {
                 : combine(1, Double.doubleToLongBits(number.doubleValue()));
     }
 
-    private static long readObject(JsonParser in) throws IOException {
+    private static long readObject(JsonParser in, Source source) throws IOException {
         long sum = '{';
         for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
-            in.nextToken();
-            sum += combine(ofText(name), read(in));
+            JsonToken first = in.nextToken();
+            boolean isAbsent = source != Source.VALUE && first == JsonToken.VALUE_NULL; // a record omits it
+            if (!isAbsent) {
+                sum += combine(ofText(name), read(in, source));
+            }
         }
         return sum;
     }
 
-    private static long readArray(JsonParser in) throws IOException {
+    private static long readArray(JsonParser in, Source source) throws IOException {
         boolean isSet = false;
         long checksum = '[';
         for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
             isSet |= SET.equals(in.getEmbeddedObject());
-            long element = read(in);
+            long element = read(in, source);
             checksum = isSet ? checksum + combine(0, element) : combine(checksum, element);
         }
         return checksum;

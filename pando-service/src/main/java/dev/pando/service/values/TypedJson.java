@@ -64,7 +64,7 @@ final class TypedJson {
     /** Decodes blank text as a request without fields. */
     Object decode(byte[] json) {
         Object request;
-        try (JsonParser parser = PARSERS.createParser(isBlank(json) ? NO_FIELDS : json)) {
+        try (JsonParser parser = parserOf(json)) {
             request = read(parser);
         } catch (IOException e) {
             throw new InvalidJsonException("", "The request is not JSON in UTF-8.", e);
@@ -77,6 +77,10 @@ final class TypedJson {
             throw invalid(missing, "is missing, is null or contains null", null);
         }
         return request;
+    }
+
+    static JsonParser parserOf(byte[] json) throws IOException {
+        return PARSERS.createParser(isBlank(json) ? NO_FIELDS : json);
     }
 
     private static boolean isBlank(byte[] json) {

@@ -349,8 +349,7 @@ public final class HostedMachine<C, R> {
             outcome = outcome(machine.apply(context, command));
         } catch (CommandRejectedException e) {
             isMigrating = false;
-            outcome =
-                    new CommandOutcome<>(null, Objects.requireNonNullElse(e.getMessage(), "The command was rejected."));
+            outcome = CommandOutcome.rejected(e);
         }
         if (outcome.value() != null) {
             calls.moveTo(MachineCall.CHECK_VERSION);
@@ -367,7 +366,7 @@ public final class HostedMachine<C, R> {
         try {
             applied = outcome(target.applyEffect(context, effect));
         } catch (CommandRejectedException rejection) {
-            applied = new CommandOutcome<>(null, rejection.getMessage());
+            applied = CommandOutcome.rejected(rejection);
         }
         updateDeadline();
         return applied;
