@@ -55,7 +55,7 @@ public final class WitnessData {
         List<String> acknowledged = new ArrayList<>();
         put(leader, acknowledged);
         leader.compactAsync().join();
-        witness.compactAsync().join();
+        // The witness copies that snapshot by itself. It rejects `compact` until it has the leader's first status.
         StoredData.await(
                 "the witness's snapshot",
                 () -> witness.status().vitals().storage().snapshotIndex() > 0);
