@@ -25,6 +25,7 @@ import dev.pando.compatibility.upgrade.PolicyUpgradeCheck;
 import dev.pando.compatibility.upgrade.RocksUpgradeCheck;
 import dev.pando.compatibility.upgrade.RollingOptionsCheck;
 import dev.pando.compatibility.upgrade.ServiceUpgradeCheck;
+import dev.pando.compatibility.upgrade.TransactionUpgradeCheck;
 import dev.pando.compatibility.upgrade.UpgradeCheck;
 import dev.pando.compatibility.upgrade.VersionUpgradeCheck;
 import dev.pando.compatibility.upgrade.WitnessUpgradeCheck;
@@ -108,6 +109,7 @@ public final class Gate implements Callable<Integer> {
 
     public static void main(String[] args) {
         Map<String, Check> checks = new LinkedHashMap<>(); // the slowest first
+        checks.put("upgrade-transactions", new TransactionUpgradeCheck());
         checks.put("upgrade-fleet", new FleetUpgradeCheck());
         checks.put("upgrade-hosts", new HostUpgradeCheck());
         checks.put("upgrade-services", new ServiceUpgradeCheck());

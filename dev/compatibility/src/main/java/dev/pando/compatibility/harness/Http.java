@@ -22,7 +22,7 @@ public final class Http {
             .build();
     private final URI server;
 
-    Http(URI server) {
+    public Http(URI server) {
         this.server = server;
     }
 

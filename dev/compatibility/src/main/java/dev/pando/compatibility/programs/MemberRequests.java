@@ -1,12 +1,8 @@
 package dev.pando.compatibility.programs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,12 +10,9 @@ import java.util.List;
  * Runs a member for a check. Arguments: {@code start}, {@code join} or {@code resume}, the data directory, the address
  * to listen on, and for a join a member's address.
  *
- * <p>Prints the member's address, and then runs one request for each line of standard input. Each response ends with
- * {@link #DONE}. The member closes when standard input ends.
+ * <p>Prints the member's address, and then serves {@link Requests}. The member closes when standard input ends.
  */
 public final class MemberRequests {
-    public static final String DONE = "done";
-
     /** Runs the requests that depend on the member's state machines. */
     interface Application {
         List<String> respond(String request, Member member) throws InterruptedException;
@@ -33,17 +26,17 @@ public final class MemberRequests {
 
     static void serve(RaftOptions options, String[] args, Application application)
             throws IOException, InterruptedException {
-        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         try (Member member = open(options, args)) {
-            System.out.println(member.self().address());
-            for (String request = requests.readLine(); request != null; request = requests.readLine()) {
-                respond(request, member, application).forEach(System.out::println);
-                System.out.println(DONE);
-            }
+            serve(member, application);
         }
     }
 
-    private static Member open(RaftOptions options, String[] args) {
+    static void serve(Member member, Application application) throws IOException, InterruptedException {
+        System.out.println(member.self().address());
+        Requests.serve(request -> respond(request, member, application));
+    }
+
+    static Member open(RaftOptions options, String[] args) {
         String action = args[0];
         String listen = args[2];
         return switch (action) {

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Writes or reads the state of a set of state machines, and prints the state. Arguments: the action, the set, and the
- * scenario's directory.
+ * scenario's directory. Several sets, separated by commas, share one member.
  *
  * <p>{@code write} leaves a snapshot, a compacted log, and commands of every state machine after the snapshot. For the
  * sets {@code level-3}, {@code on-disk} and {@code services}, it also leaves a backup. {@code write-log-only} takes no
@@ -32,7 +32,9 @@ public final class RecipeData {
         String action = args[0];
         Path directory = Path.of(args[2]);
         Path backup = directory.resolve("backup");
-        List<RecipeSample> samples = samples(args[1], directory);
+        List<String> sets = List.of(args[1].split(",", -1));
+        List<RecipeSample> samples =
+                sets.stream().flatMap(set -> samples(set, directory).stream()).toList();
         RaftOptions options = StoredData.options(
                 action.equals("restore") ? directory.resolve("restored") : StoredData.dataDirectory(directory));
         for (RecipeSample sample : samples) {
@@ -41,7 +43,7 @@ public final class RecipeData {
         switch (action) {
             case "write", "write-log-only" -> {
                 Member member = write(options, samples, /* takesSnapshots= */ action.equals("write"));
-                if (SETS_WITH_BACKUP.contains(args[1])) {
+                if (sets.stream().anyMatch(SETS_WITH_BACKUP::contains)) {
                     StoredData.backUp(member, backup);
                 }
                 StoredData.reportAndAwaitKill(samples.stream()
@@ -74,6 +76,7 @@ public final class RecipeData {
             case "on-disk" -> List.of(new FilesSample(), new RocksSample());
             case "services" -> List.of(new ServicesSample());
             case "service-skips" -> List.of(new SkippedBatchSample(), new ServicesSample());
+            case "transactions" -> List.of(new TransactionsSample());
             default -> throw new IllegalArgumentException("Unknown set: " + set);
         };
     }

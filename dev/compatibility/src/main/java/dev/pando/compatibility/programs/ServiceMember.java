@@ -2,7 +2,6 @@ package dev.pando.compatibility.programs;
 
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import dev.pando.core.feature.FeatureLevel;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -17,17 +16,14 @@ public final class ServiceMember {
     public static void main(String[] args) throws IOException, InterruptedException {
         String[] memberArgs = Arrays.copyOfRange(args, 1, args.length);
         RaftOptions options = MemberRequests.options(memberArgs).maxProtocolLevel(Integer.parseInt(args[0]));
-        MemberRequests.serve(new ServicesSample().register(options), memberArgs, ServiceMember::respond);
+        MemberRequests.serve(
+                new ServicesSample().register(options), memberArgs, ServiceHealth.before(ServiceMember::respond));
     }
 
     private static List<String> respond(String request, Member member) throws InterruptedException {
         String[] words = request.split(" ", -1);
         return switch (words[0]) {
             case "submit-up-to" -> ServicesSample.submitAndDump(member, Integer.parseInt(words[1]));
-            case "health" ->
-                List.of(
-                        "level " + member.committedProtocolLevel(),
-                        "alarms " + member.status().alarms());
             default -> {
                 act(request, member);
                 yield List.of();
@@ -41,10 +37,6 @@ public final class ServiceMember {
                 member.awaitReady(StoredData.TIMEOUT);
                 RowService.awaitMigration(member);
             }
-            case "await-level" ->
-                StoredData.await(
-                        "the protocol level of services",
-                        () -> member.committedProtocolLevel() >= FeatureLevel.SERVICE_OUTCOMES);
             case "fail-batch" -> RowService.submitUncaughtBatch(member);
             case "await-halt" -> FaultyNotes.awaitHalt(member);
             case "skip" -> member.skip(FaultyNotes.awaitHalt(member));

@@ -6,24 +6,33 @@ import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.programs.RecipeData;
 import java.util.List;
 
-/** Like {@link StoredDataCheck}, for services on the heap, RocksDB and SQLite, and for their request keys. */
+/**
+ * Like {@link StoredDataCheck}, for services on the heap, RocksDB and SQLite, and for their request keys. From 0.6 on,
+ * it includes transactional services on those stores, with their deadlines and migrations.
+ */
 public final class ServiceDataCheck implements Check {
     private static final String SINCE = "0.5";
 
-    private static final List<Scenario> SCENARIOS = List.of(
-            new Scenario(
-                    "snapshot-and-log",
-                    SINCE,
-                    RecipeData.class,
-                    "write services",
-                    List.of("read services", "restore services")),
-            // The second read replays a log in which the first has raised the protocol level.
-            new Scenario(
-                    "log-only",
-                    SINCE,
-                    RecipeData.class,
-                    "write-log-only service-skips",
-                    List.of("read service-skips", "read service-skips")));
+    /** Transactional services share the others' member, because starting its processes takes most of the time. */
+    private static List<Scenario> scenarios(Build release) {
+        String transactions = release.isAtLeast("0.6") ? ",transactions" : "";
+        String services = "services" + transactions;
+        String skips = "service-skips" + transactions;
+        return List.of(
+                new Scenario(
+                        "snapshot-and-log",
+                        SINCE,
+                        RecipeData.class,
+                        "write " + services,
+                        List.of("read " + services, "restore " + services)),
+                // The second read replays a log in which the first may have raised the protocol level.
+                new Scenario(
+                        "log-only",
+                        SINCE,
+                        RecipeData.class,
+                        "write-log-only " + skips,
+                        List.of("read " + skips, "read " + skips)));
+    }
 
     @Override
     public boolean appliesTo(Build release) {
@@ -37,6 +46,6 @@ public final class ServiceDataCheck implements Check {
 
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws InterruptedException {
-        return Scenario.runAll(SCENARIOS, release, current, sandbox);
+        return Scenario.runAll(scenarios(release), release, current, sandbox);
     }
 }

@@ -43,6 +43,10 @@ final class CommandRecorder {
         return directory.resolve(name);
     }
 
+    int highestProtocolLevel() throws IOException, InterruptedException {
+        return sandbox.cli(build).highestProtocolLevel();
+    }
+
     RunningMember member(String name, String... command) throws IOException, InterruptedException {
         RunningMember member =
                 RunningMember.launch(sandbox, build, path(name), RunningMember.ANY_PORT, List.of(command));
@@ -61,15 +65,24 @@ final class CommandRecorder {
 
     /** Runs a short command. Returns the last object that it printed. */
     JsonNode run(int expectedExitCode, String... arguments) throws IOException, InterruptedException {
-        String name = PARENTS.contains(arguments[0]) ? arguments[0] + " " + arguments[1] : arguments[0];
-        return runAs(name, expectedExitCode, arguments);
+        return runAs(nameOf(arguments), expectedExitCode, arguments);
+    }
+
+    private static String nameOf(String[] arguments) {
+        return PARENTS.contains(arguments[0]) ? arguments[0] + " " + arguments[1] : arguments[0];
     }
 
     /** Like {@link #run}, for a command that prints JSON and is a client of the given addresses. */
     JsonNode client(String via, int expectedExitCode, String... arguments) throws IOException, InterruptedException {
+        return clientAs(nameOf(arguments), via, expectedExitCode, arguments);
+    }
+
+    /** Like {@link #client}, but records the fields under {@code name}. */
+    JsonNode clientAs(String name, String via, int expectedExitCode, String... arguments)
+            throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--json", "--via=" + via, "--timeout=1m"));
-        return run(expectedExitCode, all.toArray(String[]::new));
+        return runAs(name, expectedExitCode, all.toArray(String[]::new));
     }
 
     /** Like {@link #run}, but records the fields under {@code name}. Use it if a flag changes what a command prints. */

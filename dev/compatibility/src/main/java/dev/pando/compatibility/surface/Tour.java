@@ -54,6 +54,9 @@ final class Tour {
         if (build.isAtLeast("0.5")) {
             new AlarmTour(commands).run();
         }
+        if (build.isAtLeast("0.6")) {
+            ServiceTour.run(commands, surface);
+        }
     }
 
     /** Visits hosts, and the other commands that the first release lacks. */

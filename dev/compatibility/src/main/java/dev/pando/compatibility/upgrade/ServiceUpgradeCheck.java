@@ -2,12 +2,10 @@ package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
-import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.programs.ServiceMember;
 import dev.pando.core.feature.FeatureLevel;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -43,7 +41,7 @@ public final class ServiceUpgradeCheck implements Check {
         private final Sandbox sandbox;
         private final int heldLevel;
         private final MemberProcess reference;
-        private final List<MemberProcess> members = new ArrayList<>();
+        private final ServiceMembers members;
 
         private int lastRound = -1;
 
@@ -53,20 +51,17 @@ public final class ServiceUpgradeCheck implements Check {
         Cluster(Sandbox sandbox, Build release, int heldLevel) throws IOException, InterruptedException {
             this.sandbox = sandbox;
             this.heldLevel = heldLevel;
-            this.reference = launch(release, heldLevel, "start", "reference", RunningMember.ANY_PORT);
-            members.add(launch(release, heldLevel, "start", "member-0", RunningMember.ANY_PORT));
-            writeThrough(members.get(0));
+            this.reference = new ServiceMembers(sandbox, ServiceMember.class, "reference").add(release, heldLevel);
+            this.members = new ServiceMembers(sandbox, ServiceMember.class, "member");
+            writeThrough(members.add(release, heldLevel));
         }
 
         /** Any member may serve the snapshot, so all of them must run the other build. */
         void joinFromSnapshot(Build build) throws IOException, InterruptedException {
-            MemberProcess contact = members.get(0);
-            requestOfAll("compact");
-            writeThrough(contact);
+            members.requestOfAll("compact");
+            writeThrough(members.get(0));
 
-            String name = "member-" + members.size();
-            MemberProcess joiner = launch(build, heldLevel, "join", name, RunningMember.ANY_PORT, contact.address());
-            members.add(joiner);
+            MemberProcess joiner = members.add(build, heldLevel);
             joiner.expectReceivedSnapshot();
             writeThrough(joiner);
         }
@@ -75,79 +70,50 @@ public final class ServiceUpgradeCheck implements Check {
         void haltAndSkip() throws IOException, InterruptedException {
             MemberProcess caller = members.get(0);
             caller.request("fail-batch");
-            requestOfAll("await-halt");
+            members.requestOfAll("await-halt");
             caller.request("skip");
-            requestOfAll("await-running");
+            members.requestOfAll("await-running");
             writeThrough(caller);
         }
 
         /** Restarts each member from a snapshot of its previous build, and from the log after that snapshot. */
         void rollTo(Build build) throws IOException, InterruptedException {
-            requestOfAll("compact");
+            members.requestOfAll("compact");
             writeThrough(members.get(0));
             for (int i = 0; i < members.size(); i++) {
-                MemberProcess restarted = restart(i, build, heldLevel);
+                MemberProcess restarted = members.restart(i, build, heldLevel);
                 restarted.request("lead");
                 writeThrough(restarted);
             }
-            expectOfAll("health", List.of("level " + heldLevel, "alarms []"));
+            members.expectOfAll("level", reference.request("level"));
+            members.expectOfAll("alarms", List.of("[]"));
         }
 
         /** New commands may now have other outcomes. The last restart replays commands from both sides of the rise. */
         void raiseLevel(Build current) throws IOException, InterruptedException {
             int highestLevel = sandbox.cli(current).highestProtocolLevel();
             for (int i = 0; i < members.size(); i++) {
-                restart(i, current, highestLevel);
+                members.restart(i, current, highestLevel);
             }
-            requestOfAll("await-level");
-            expectOfAll(allRounds(), expected);
+            members.requestOfAll("await-level");
+            members.expectOfAll(allRounds(), expected);
 
             lastRound++;
             expected = members.get(0).request(allRounds());
-            restart(0, current, highestLevel);
-            expectOfAll(allRounds(), expected);
-            expectOfAll("health", List.of("level " + FeatureLevel.SERVICE_OUTCOMES, "alarms []"));
+            members.restart(0, current, highestLevel);
+            members.expectOfAll(allRounds(), expected);
+            members.expectOfAll("alarms", List.of("[]"));
         }
 
         private void writeThrough(MemberProcess writer) throws IOException, InterruptedException {
             lastRound++;
             expected = reference.request(allRounds());
             writer.expect(allRounds(), expected);
-            expectOfAll(allRounds(), expected);
+            members.expectOfAll(allRounds(), expected);
         }
 
         private String allRounds() {
             return "submit-up-to " + lastRound;
-        }
-
-        private void requestOfAll(String request) throws IOException, InterruptedException {
-            for (MemberProcess member : members) {
-                member.request(request);
-            }
-        }
-
-        private void expectOfAll(String request, List<String> response) throws IOException, InterruptedException {
-            for (MemberProcess member : members) {
-                member.expect(request, response);
-            }
-        }
-
-        private MemberProcess restart(int position, Build build, int level) throws IOException, InterruptedException {
-            MemberProcess member = members.get(position);
-            member.process().finishSuccessfully();
-            MemberProcess restarted = launch(build, level, "resume", member.name(), member.address());
-            members.set(position, restarted);
-            return restarted;
-        }
-
-        private MemberProcess launch(Build build, int level, String action, String name, String... addresses)
-                throws IOException, InterruptedException {
-            List<String> arguments = new ArrayList<>(
-                    List.of(Integer.toString(level), action, sandbox.path(name).toString()));
-            arguments.addAll(List.of(addresses));
-            MemberProcess member = MemberProcess.await(name, sandbox.program(build, ServiceMember.class, arguments));
-            member.request("await-ready");
-            return member;
         }
     }
 }
