@@ -18,6 +18,10 @@ final class WitnessMutants {
                     "witness-keeps-leading",
                     "A witness never transfers its leadership.",
                     RAFT.edit("runtime/leadership/WitnessHandover", "if (successor == null) {", "if (true) {")),
+            Mutant.of(
+                    "witness-retries-a-transfer-at-once",
+                    "A witness causes election after election while no full voter can win.",
+                    RAFT.edit("runtime/leadership/WitnessHandover", "&& !isBackingOffFrom(member)", "")),
             mutant(
                     "witness-serves-clients",
                     "A witness fails the queries of clients instead of redirecting them.",

@@ -7,6 +7,8 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.peer.PeerConnections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,21 +18,29 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It starts no transfer before that, because a transfer blocks membership changes, and the successor may be a
  * learner that awaits its promotion. Even a voter with a halted state machine is a better leader than a witness, since
- * it accepts the operator's request to skip the failing entry. Runs on the node's event loop.
+ * it accepts the operator's request to skip the failing entry.
+ *
+ * <p>A voter that reaches the witness may still be unable to win an election. The witness is then elected again, so it
+ * backs off between attempts, across terms, until a full voter has led. Runs on the node's event loop.
  */
 public final class WitnessHandover {
     /** A failed transfer takes one election timeout. Membership changes can proceed during the second. */
-    private static final int RETRY_ELECTION_TIMEOUTS = 2;
+    private static final int MIN_BACKOFF_ELECTION_TIMEOUTS = 2;
+
+    /** The application is not served during a back-off, even if the network has healed. */
+    private static final int MAX_BACKOFF_ELECTION_TIMEOUTS = 8;
 
     private final NodeContext node;
     private final PeerConnections peers;
     private final ClusterHealth health;
 
-    /** The target, term and time of the last attempt. */
-    private @Nullable MemberId lastTarget;
+    /** The number of transfers to each voter since a full voter last led. */
+    private final Map<MemberId, Integer> attempts = new HashMap<>();
 
-    private long lastTerm;
-    private long lastNanos;
+    /** The time of the last of those attempts, and the wait before a voter is tried again. */
+    private long attemptNanos;
+
+    private long backoffNanos;
 
     public WitnessHandover(NodeContext node, PeerConnections peers, ClusterHealth health) {
         this.node = node;
@@ -40,6 +50,10 @@ public final class WitnessHandover {
 
     /** Starts the transfer if a successor is ready. Called after each batch of events. */
     public void proceed() {
+        MemberId leader = node.core().leader();
+        if (leader != null && !node.configuration().isWitness(leader)) {
+            attempts.clear();
+        }
         if (node.isStopped() || !node.isLeader() || node.core().transferTarget() != null) {
             return;
         }
@@ -47,19 +61,27 @@ public final class WitnessHandover {
         if (successor == null) {
             return;
         }
-        lastTarget = successor;
-        lastTerm = node.term();
-        lastNanos = node.loop().nanoTime();
+        recordAttempt(successor);
         node.log().info("Transferring leadership to member {}, because this member is a witness.", successor.brief());
         node.request(id -> new Event.Transfer(id, successor), outcome -> {});
     }
 
-    /** Chooses among the ready voters: healthy ones first, and then by priority. Returns null if none is ready. */
+    private void recordAttempt(MemberId target) {
+        long timeoutNanos = node.config().electionTimeoutNanos();
+        backoffNanos = attempts.isEmpty()
+                ? MIN_BACKOFF_ELECTION_TIMEOUTS * timeoutNanos
+                : Math.min(2 * backoffNanos, MAX_BACKOFF_ELECTION_TIMEOUTS * timeoutNanos);
+        attemptNanos = node.loop().nanoTime();
+        attempts.merge(target, 1, Integer::sum);
+    }
+
+    /** Chooses a ready voter: by the fewest attempts, then by health, then by priority. Returns null if none is ready. */
     private @Nullable MemberId successor() {
         return node.core().followers().stream()
                 .filter(this::isReady)
                 .map(FollowerStatus::member)
-                .max(Comparator.comparing((MemberId member) -> !health.isKnownUnhealthy(member))
+                .max(Comparator.comparingInt((MemberId member) -> -attempts.getOrDefault(member, 0))
+                        .thenComparing(member -> !health.isKnownUnhealthy(member))
                         .thenComparingInt(peers::priority))
                 .orElse(null);
     }
@@ -70,13 +92,10 @@ public final class WitnessHandover {
                 && !node.configuration().isWitness(member)
                 && follower.matchIndex() == node.core().lastIndex()
                 && node.isResponsive(member)
-                && !wasRecentlyTried(member);
+                && !isBackingOffFrom(member);
     }
 
-    private boolean wasRecentlyTried(MemberId member) {
-        long backoffNanos = RETRY_ELECTION_TIMEOUTS * node.config().electionTimeoutNanos();
-        return member.equals(lastTarget)
-                && lastTerm == node.term()
-                && node.loop().nanoTime() - lastNanos < backoffNanos;
+    private boolean isBackingOffFrom(MemberId member) {
+        return attempts.containsKey(member) && node.loop().nanoTime() - attemptNanos < backoffNanos;
     }
 }
