@@ -89,6 +89,10 @@ final class DivergenceMutants {
                     "A replacement that begins during a replay succeeds, but the alarm stays.",
                     RAFT.edit("runtime/statemachine/remedy/DivergenceHalts", "minReplacedIndex = minIndex;", "")),
             Mutant.of(
+                    "alarm-replacement-without-source-names-no-restart",
+                    "A member with the last usable state advises only to replace the member.",
+                    RAFT.edit("runtime/statemachine/remedy/DivergenceHalts", "+ WITHOUT_SOURCE", "")),
+            Mutant.of(
                     "alarm-replacement-copies-disputed-leader",
                     "An outvoted member copies the state of a leader that may be wrong too.",
                     RAFT.edit("runtime/divergence/DivergenceAlarm", "(differsFromLeader && !isOutvoted)", "true")),

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -164,6 +165,24 @@ public final class QuorumGuard {
             }
         }
         return hasRightState && alive > voters.size() / 2;
+    }
+
+    /**
+     * Returns whether a loss has left this member's replacement without a state to copy: every other full voter is lost,
+     * outvoted, or waits for a replacement itself. An outvoted member has no state to return to, and does not count.
+     */
+    public boolean isReplacementStranded(MemberId id, Predicate<SimulatedMachine> isReplacing) {
+        boolean hasSource = cluster.committedConfiguration().voters().stream()
+                .filter(voter -> !voter.isWitness() && !isOutvoted(voter.id()))
+                .flatMap(voter -> Stream.ofNullable(history.member(voter.id())))
+                .anyMatch(voter -> !isGone(voter) && !isReplacing.test(voter.machine()));
+        boolean hasLoss = history.members().stream().anyMatch(this::isGone);
+        return hasLoss && !hasSource && !isOutvoted(id);
+    }
+
+    /** A member that runs with corrupt data counts as lost for a quorum, but may still serve its state. */
+    private boolean isGone(MemberHistory member) {
+        return !member.isUp() && isLost(member);
     }
 
     /** An outvoted member needs another voter's state. Without one, only a recovery could end its halt. */

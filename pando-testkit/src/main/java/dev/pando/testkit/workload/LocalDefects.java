@@ -192,9 +192,24 @@ public final class LocalDefects {
                 .anyMatch(halted -> Remedy.ofText(halted.remedy()) == Remedy.REPLACE_STATE);
     }
 
-    private CompletableFuture<?> replaceState(LocalMember member) {
+    CompletableFuture<?> replaceState(LocalMember member) {
         hasReplacedState = true;
         return member.replaceStateAsync(member.self().id());
+    }
+
+    /** Restarts a member whose replacement has no state left to copy, as the manual says. That cancels the request. */
+    void cancelStrandedReplacement(SimulatedMachine host, LocalMember member) {
+        boolean isStranded = isReplacing(host)
+                && cluster.quorumGuard().isReplacementStranded(member.self().id(), this::isReplacing);
+        if (isStranded) {
+            restart(host);
+        }
+    }
+
+    private boolean isReplacing(SimulatedMachine host) {
+        LocalMember member = host.member();
+        return member != null
+                && MachineOperator.haltedOn(member).stream().anyMatch(halted -> explainsHalt(halted.trouble()));
     }
 
     /** Handles a member on which nothing is halted. If a divergence has failed its join, a restart repeats the join. */

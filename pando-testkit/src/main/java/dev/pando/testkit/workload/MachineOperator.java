@@ -109,6 +109,8 @@ final class MachineOperator {
             List<MachineStatus> halts = haltedOn(member);
             if (halts.isEmpty()) {
                 defects.running(host);
+            } else {
+                defects.cancelStrandedReplacement(host, member);
             }
             for (MachineStatus halted : halts) {
                 if (host.member() == member) {

@@ -65,6 +65,45 @@ final class MachineOperatorTest implements Cluster.Host {
     }
 
     @Test
+    void operatorRestartsAMemberWhoseReplacementHasLostItsOnlySource() {
+        SimulatedMachine outvoted = outvoteAFollower();
+        SimulatedMachine source = cluster.leader();
+        SimulatedMachine replacing = beginSlowReplacement(source, outvoted);
+        assertThat(cluster.quorumGuard().mayLoseData(source)).isTrue();
+
+        // The poison halts the new member, which could otherwise be promoted and become the source.
+        source.member().machine(TallyMachine.FRAGILE).submitAsync(new Command(Action.POISON, 1, /* delayMs= */ 0));
+        world.time().runFor(SECOND / 2);
+        cluster.replace(source);
+        world.time().runFor(10 * SECOND);
+        mistakes.memberStarted(outvoted, outvoted.member());
+        mistakes.memberStarted(replacing, replacing.member());
+        world.time().runFor(SECOND);
+        mistakes.memberStarted(replacing, replacing.member()); // the process after the restart
+        world.time().runFor(30 * SECOND);
+
+        assertAllServe();
+        assertThat(cluster.misplaced()).isNull();
+    }
+
+    @Test
+    void operatorWaitsForAReplacementWhoseSourceWillReturn() {
+        SimulatedMachine outvoted = outvoteAFollower();
+        SimulatedMachine source = cluster.leader();
+        SimulatedMachine replacing = beginSlowReplacement(source, outvoted);
+
+        source.kill();
+        mistakes.memberStarted(replacing, replacing.member());
+        world.time().runFor(5 * SECOND);
+        cluster.start(source);
+        mistakes.memberStarted(outvoted, outvoted.member());
+        world.time().runFor(30 * SECOND);
+
+        assertAllServe();
+        assertThat(replacing.processes()).isOne();
+    }
+
+    @Test
     void haltBecauseOfAnInjectedWriteFailureIsNoViolation() {
         SimulatedMachine host = cluster.running().get(2);
         LocalMember member = host.member();
@@ -126,6 +165,19 @@ final class MachineOperatorTest implements Cluster.Host {
         defects.begin(FaultKind.DIVERGENCE, follower, /* isFromJoin= */ false, 5 * SECOND);
         world.time().runFor(8 * SECOND);
         return follower;
+    }
+
+    /** Has the operator replace the state of the third voter, which then waits for the leader's snapshot. */
+    private SimulatedMachine beginSlowReplacement(SimulatedMachine leader, SimulatedMachine outvoted) {
+        SimulatedMachine third = cluster.running().stream()
+                .filter(host -> host != leader && host != outvoted)
+                .findFirst()
+                .orElseThrow();
+        leader.stallSnapshotsFor(3 * SECOND);
+        defects.replaceState(third.member());
+        world.time().runFor(SECOND);
+        assertThat(third.member().readiness().state()).isEqualTo(Readiness.State.HALTED);
+        return third;
     }
 
     private void assertAllServe() {

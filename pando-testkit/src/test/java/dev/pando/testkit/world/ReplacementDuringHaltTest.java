@@ -64,6 +64,31 @@ final class ReplacementDuringHaltTest extends BuildsScenario {
         assertAllServe();
     }
 
+    @Test
+    void replacementWithoutASourceNamesTheRestartThatEndsTheOutage() {
+        cluster.restart(third, Build.DIVERGES);
+        cluster.runFor(3_000);
+        cluster.restart(third, Build.USUAL);
+        first.stallSnapshotsFor(Duration.ofSeconds(3).toNanos());
+        CompletableFuture<Void> unused = member(second).replaceStateAsync(id(second));
+        cluster.runUntil(() -> !member(second).readiness().isReady(), 1_000, "the replacement");
+        first.kill();
+        cluster.runFor(30_000);
+
+        // The operator has declared the second member's state wrong, so only the operator may return to it.
+        assertThat(outcome(read(second, A))).isEqualTo("failed");
+        assertThat(member(second).readiness().reason()).contains("restart this member instead");
+
+        cluster.restart(second, Build.USUAL);
+        cluster.await(member(third).replaceStateAsync(id(third)));
+        cluster.runFor(3_000);
+
+        assertThat(List.of(second, third))
+                .extracting(host -> outcome(read(host, A)))
+                .containsOnly("1");
+        assertThat(member(second).status().alarms()).isEmpty();
+    }
+
     private void skipPoisonAfterElecting(SimulatedMachine leader) {
         long index = haltWithPoison();
         cluster.await(member(first).transferLeadershipAsync(id(leader)));

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * state machine loop.
  */
 public final class DivergenceHalts {
+    /** Ends the message of a requested replacement. Replacing the member would destroy the last usable state. */
+    private static final String WITHOUT_SOURCE =
+            " If all other full voters are lost or outvoted, restart this member instead, which cancels the request.";
+
     private final NodeResources resources;
     private final HostedMachines machines;
     private final HaltController halts;
@@ -136,9 +140,10 @@ public final class DivergenceHalts {
             }
             int id = spec.type().id();
             String name = spec.type().name();
-            String message = "State machine " + name + " is halted on this member at an operator's request. ";
+            String message = "State machine " + name + " is halted on this member at an operator's request. "
+                    + Halt.REPAIR + WITHOUT_SOURCE;
             halts.end(halt -> halt.machine() == id);
-            halts.add(new Halt(id, name, index, Halt.Reason.REPLACING, message + Halt.REPAIR, null));
+            halts.add(new Halt(id, name, index, Halt.Reason.REPLACING, message, null));
             machines.replay(id, index + 1); // ends a replay that is in progress
         }
         machines.withholdWrongResults();
