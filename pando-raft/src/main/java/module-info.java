@@ -55,6 +55,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.limit to
             dev.pando.http,
+            dev.pando.service,
+            dev.pando.sqlite,
             dev.pando.testkit;
     exports dev.pando.internal.loop to
             dev.pando.testkit;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.http.request.DecodedBodies;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.service.Service;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -141,6 +143,34 @@ final class ServiceRoutesTest {
         assertThat(response.status()).as(body).isEqualTo(400);
         assertThat(response.json().path("field").asText()).as(response.text()).isEqualTo(field);
         assertThat(response.json().path("detail").asText()).contains(detail).doesNotContain("dev.pando", "jackson");
+    }
+
+    @Test
+    void absurdExponentNamesItsField() {
+        String echo = "{'lines':[{'price':1e99999999,'count':1}],'colour':'RED'}";
+
+        assertRejected("queries/echo", echo, "lines[0].price", "exponent");
+        assertThat(post("queries/echo", echo.replace("99999999", "5000")).text())
+                .contains("1E+5000");
+    }
+
+    @Test
+    void bodyCountsAsItsDecodedObjects() {
+        String echo = "{'lines':[" + "{'price':1,'count':1},".repeat(2_000) + "{'price':1,'count':1}],'colour':'RED'}";
+        long quarter = HeapLimit.HTTP_DECODED_BODIES.bytes() / 4;
+        CompletableFuture<Void> otherCalls = new CompletableFuture<>();
+        try {
+            for (long bytes : List.of(3 * quarter, quarter - 3L * echo.length())) {
+                assertThat(DecodedBodies.PROCESS.during(bytes, () -> otherCalls))
+                        .isNotDone();
+            }
+
+            assertThat(post("queries/echo", echo).status()).isEqualTo(503);
+            assertThat(post("commands/deposit", FIVE_FOR_ANN).status()).isEqualTo(200);
+        } finally {
+            otherCalls.complete(null);
+        }
+        assertThat(post("queries/echo", echo).status()).isEqualTo(200);
     }
 
     @Test

@@ -9,8 +9,10 @@ import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.KeyLookup;
+import dev.pando.service.values.Exponents;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,15 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
             return key == null ? command : new Keyed(key, command);
         } catch (BufferUnderflowException e) {
             throw Frame.malformed();
+        }
+    }
+
+    @Override
+    public void checkNew(byte[] command) {
+        if (Exponents.mayExceedLimit(command)) {
+            RequestType type = typeIn(command);
+            int start = Frame.headerOffset(command) + (Frame.keyOf(command) == null ? 0 : RequestKey.BYTES);
+            type.body().checkNew(Arrays.copyOfRange(command, start, command.length));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.pando.service;
 
-import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
 import dev.pando.HandlerFailedException;
 import dev.pando.NotDoneException;
@@ -73,6 +72,7 @@ final class CommandEvaluator<W> {
 
     private Request decode(byte[] encoded) {
         try {
+            new CommandCodec(service).checkNew(encoded);
             Command<?> decoded = service.type().commands().decode(encoded);
             Command<?> command = Keyed.withoutKey(decoded);
             RequestType type = service.declarations().request(command.getClass());
@@ -128,27 +128,24 @@ final class CommandEvaluator<W> {
             return store.evaluate(run, state -> {
                 Object value = stats.apply(request.type)
                         .time(() -> handlers.ofCommand(request.type).handle(state, request.command, run));
-                run.setOutcome(encodeResult(request.type, value));
+                Outcome result = new Outcome.Result(request.type.name(), value, null);
+                run.setOutcome(encode(run, result, request.type.result().isImmutable()));
             });
         } catch (RuntimeException e) {
             Outcome declared = service.declarations().failureOf(e).orElseThrow(() -> e);
             run.undo();
-            run.setOutcome(encode(declared));
+            run.setOutcome(encode(run, declared, /* isKnownToDecode= */ false));
             run.checkLimits(0);
             return NO_CHANGES;
         }
     }
 
-    private byte[] encodeResult(RequestType command, @Nullable Object value) {
-        Outcome result = new Outcome.Result(command.name(), value, null);
-        return command.result().isImmutable() ? service.type().results().encode(result) : encode(result);
-    }
-
     /** Also decodes the outcome, so that one which no caller could read fails its command before anything changes. */
-    private byte[] encode(Outcome outcome) {
-        Codec<Outcome> codec = service.type().results();
-        byte[] json = codec.encode(outcome);
-        Outcome unused = codec.decode(json);
+    private byte[] encode(HandlerRun run, Outcome outcome, boolean isKnownToDecode) {
+        byte[] json = OutcomeJson.encode(service.declarations(), outcome, run::checkLimits);
+        if (!isKnownToDecode) {
+            Outcome unused = service.type().results().decode(json);
+        }
         return json;
     }
 

@@ -12,6 +12,7 @@ import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.KeyLookup;
 import dev.pando.service.tools.Reply;
+import dev.pando.service.values.DecodedSize;
 import dev.pando.service.values.JsonSchemas;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -38,6 +39,13 @@ record DeclaredJson(Service service) implements JsonService {
 
     private static AccessRole roleOf(RequestType type) {
         return type.kind() == Kind.QUERY ? AccessRole.READ : Objects.requireNonNullElse(type.role(), AccessRole.WRITE);
+    }
+
+    @Override
+    public DecodedSize decodedSizeOf(String request) {
+        return service.declarations().named(request) instanceof RequestType type
+                ? type.body().decodedSize()
+                : DecodedSize.OF_TREE;
     }
 
     @Override

@@ -1,22 +1,28 @@
 package dev.pando.service;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.pando.Codec;
+import dev.pando.internal.limit.CallMemory;
 import dev.pando.json.JsonCodec;
-import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.Reply;
 import dev.pando.service.values.JsonType;
+import dev.pando.service.values.MeteredOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class OutcomeJson {
     private static final SerializedString TYPE = new SerializedString(Reply.TYPE);
     private static final SerializedString VALUE = new SerializedString(Reply.VALUE);
+    private static final ObjectMapper GENERATORS = JsonType.newMapper();
 
     private final Declarations declarations;
 
@@ -61,7 +68,42 @@ final class OutcomeJson {
 
     /** Returns the outcome of a request whose result is already encoded. */
     static byte[] ofEncodedResult(String request, byte[] result) {
-        return ExactJson.bytes(ExactJson.object().put(Reply.TYPE, request).set(Reply.VALUE, ExactJson.parse(result)));
+        byte[] start = ("{\"" + TYPE + "\":\"" + request + "\",\"" + VALUE + "\":").getBytes(US_ASCII);
+        return ByteBuffer.allocate(start.length + result.length + 1)
+                .put(start)
+                .put(result)
+                .put((byte) '}')
+                .array();
+    }
+
+    /** Encodes as the {@link #codec} does, but fails as soon as a limit throws. See {@link MeteredOutput#collect}. */
+    static byte[] encode(Declarations declarations, Outcome outcome, LongConsumer limit) {
+        try {
+            return MeteredOutput.collect(encoderOf(declarations, outcome), limit);
+        } catch (IOException e) {
+            throw encodingFailed(e);
+        }
+    }
+
+    /** Encodes as the {@link #codec} does, within a budget. */
+    static byte[] encode(Declarations declarations, Outcome outcome, CallMemory memory) {
+        try {
+            return MeteredOutput.collect(encoderOf(declarations, outcome), memory);
+        } catch (IOException e) {
+            throw encodingFailed(e);
+        }
+    }
+
+    private static MeteredOutput.Encoder encoderOf(Declarations declarations, Outcome outcome) {
+        return bytes -> {
+            try (JsonGenerator out = GENERATORS.createGenerator(bytes)) {
+                new OutcomeJson(declarations).write(outcome, out);
+            }
+        };
+    }
+
+    private static IllegalArgumentException encodingFailed(IOException cause) {
+        return new IllegalArgumentException("Cannot encode the result as JSON: " + cause.getMessage(), cause);
     }
 
     private void write(Outcome outcome, JsonGenerator out) throws IOException {

@@ -51,6 +51,7 @@ record QueryCodec(Service service) implements Codec<Query<?>>, JsonService.Sourc
             boolean hasChecksum = Frame.readForm(bytes, Frame.CHANGED);
             RequestType type = service.declarations().request(Frame.readName(bytes), Query.class);
             long checksum = hasChecksum ? bytes.getLong() : 0;
+            type.body().checkNew(Frame.readJson(bytes.duplicate()));
             Query<?> query = (Query<?>) type.decode(bytes, ProtocolLevel.HIGHEST);
             return hasChecksum ? new Changed(checksum, query) : query;
         } catch (BufferUnderflowException e) {

@@ -5,6 +5,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
+import dev.pando.internal.limit.CallMemory;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.tools.BuiltIn;
@@ -74,9 +75,9 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
         Codec<Outcome> outcomes = service.type().results();
         try {
             Outcome outcome = counters.time(() -> outcomeOf(type, query, state));
-            EncodedOutcome encoded = new EncodedOutcome(outcomes.encode(outcome), outcomes);
+            byte[] json = OutcomeJson.encode(service.declarations(), outcome, CallMemory.PROCESS);
             counters.ended(outcome);
-            return encoded;
+            return new EncodedOutcome(json, outcomes);
         } catch (Exception | Error e) {
             counters.failed("The " + type + " failed. Cause: " + Causes.describe(e, type.type()));
             throw e;

@@ -15,6 +15,10 @@ import java.util.stream.Stream;
  *
  * <p>An iteration sees the rows as they were when it began, so a handler may change the table meanwhile.
  *
+ * <p>{@link #keys}, {@link #values} and {@link #toMap} hold all of their rows at once. If the process lacks the memory,
+ * they throw {@link IllegalStateException}, or {@link dev.pando.OverloadedException} if other calls hold it. On a table
+ * that can grow, use {@link #limit} or iterate.
+ *
  * @param <K> the type of keys
  * @param <V> the type of values
  * @apiNote Application API. Only Pando implements this interface.

@@ -34,11 +34,11 @@ record TableCodec<K, V>(Table<K, V> table, RowJson<V> values) {
         }
     }
 
-    /** Encodes a value that replaces a stored one. */
-    byte[] overwrite(byte[] key, byte[] stored, V value) {
+    /** See {@link RowJson#overwrite}. */
+    byte[] overwrite(byte[] key, byte[] stored, byte[] written) {
         RowJson.Decoded<V> decoded = decode(key, stored);
         try {
-            return values.overwrite(stored, decoded, value);
+            return values.overwrite(stored, decoded, written);
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException("Cannot overwrite " + describe(key) + ". " + e.getMessage(), e);
         }

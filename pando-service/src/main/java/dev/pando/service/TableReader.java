@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import dev.pando.internal.limit.CallMemory;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
@@ -13,7 +14,11 @@ import java.util.Set;
 
 /** The transaction of a query or of a deadline's lookup. It has no method that writes, so no cast can make it write. */
 class TableReader implements ReadTransaction {
+    private static final String REMEDY =
+            "Narrow the scan with limit(), or iterate over it instead of collecting its rows.";
+
     private final Catalog catalog;
+    private final CallMemory.Share memory;
     private final Rows base;
     private final Runnable limits;
     private final Thread thread = Thread.currentThread();
@@ -21,18 +26,23 @@ class TableReader implements ReadTransaction {
     /** The names of the tables that were seen to have no stored key, and so no key type to check. */
     private final List<String> emptyTables = new ArrayList<>();
 
-    private boolean isEnded;
+    private volatile boolean isEnded;
 
     /**
      * The tables of one open store.
      *
      * @param checked the names of the tables whose stored keys were seen to have the declared type; thread-safe
      */
-    record Catalog(Map<String, TableCodec<?, ?>> codecs, Set<String> checked) {}
+    record Catalog(Map<String, TableCodec<?, ?>> codecs, Set<String> checked, CallMemory memory) {
+        Catalog(Map<String, TableCodec<?, ?>> codecs, Set<String> checked) {
+            this(codecs, checked, CallMemory.PROCESS);
+        }
+    }
 
     /** @param limits throws if the handler must not continue */
     TableReader(Catalog catalog, Rows base, Runnable limits) {
         this.catalog = catalog;
+        this.memory = catalog.memory.open(REMEDY);
         this.base = base;
         this.limits = limits;
     }
@@ -47,8 +57,15 @@ class TableReader implements ReadTransaction {
         return rows().scan(lowest, end, isDescending);
     }
 
+    /** Returns what the scans have taken of the process's memory. */
+    final CallMemory.Share memory() {
+        return memory;
+    }
+
+    /** Ends the handler's access, and releases its memory. Any thread may call this method, also more than once. */
     final void end() {
         isEnded = true;
+        memory.close();
     }
 
     final void requireUsable() {

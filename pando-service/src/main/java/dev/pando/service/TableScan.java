@@ -13,12 +13,18 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** A {@link Scan} as a range of encoded keys. */
 final class TableScan<K, V> implements Scan<K, V> {
+    // What a collection needs for each row, including the second array while it grows.
+    private static final int LIST_ELEMENT_BYTES = 10;
+    private static final int MAP_ENTRY_BYTES = 56;
+
     private final TableReader transaction;
     private final TableCodec<K, V> codec;
 
@@ -193,7 +199,10 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public Iterator<Map.Entry<K, V>> iterator() {
-        return read(row -> Map.entry(keyOf(row), valueOf(row)));
+        return read(row -> {
+            transaction.memory().allocated(entryBytesOf(row)); // the handler may collect the entries itself
+            return Map.entry(keyOf(row), valueOf(row));
+        });
     }
 
     @Override
@@ -218,24 +227,47 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public List<K> keys() {
-        return listOf(read(this::keyOf));
+        List<K> keys = new ArrayList<>();
+        collect(row -> LIST_ELEMENT_BYTES + keyBytesOf(row), row -> keys.add(keyOf(row)));
+        return keys;
     }
 
     @Override
     public List<V> values() {
-        return listOf(read(this::valueOf));
-    }
-
-    private static <T> List<T> listOf(Iterator<T> elements) {
-        List<T> list = new ArrayList<>();
-        elements.forEachRemaining(list::add);
-        return list;
+        List<V> values = new ArrayList<>();
+        collect(row -> LIST_ELEMENT_BYTES + valueBytesOf(row), row -> values.add(valueOf(row)));
+        return values;
     }
 
     @Override
     public Map<K, V> toMap() {
         Map<K, V> map = new LinkedHashMap<>();
-        forEach(entry -> map.put(entry.getKey(), entry.getValue()));
+        collect(this::entryBytesOf, row -> map.put(keyOf(row), valueOf(row)));
         return map;
+    }
+
+    /** Reserves the memory of each row before a collector decodes it. */
+    private void collect(ToLongFunction<Row> size, Consumer<Row> collector) {
+        long collectedBytes = 0;
+        for (Iterator<Row> rows = read(row -> row); rows.hasNext(); ) {
+            Row row = rows.next();
+            long bytes = size.applyAsLong(row);
+            collectedBytes += bytes;
+            transaction.memory().hold(collectedBytes);
+            transaction.memory().allocated(bytes);
+            collector.accept(row);
+        }
+    }
+
+    private long keyBytesOf(Row row) {
+        return keyCodec().decodedBytesOf(row.key());
+    }
+
+    private long valueBytesOf(Row row) {
+        return codec.values().decodedSize().bytesOf(row.value());
+    }
+
+    private long entryBytesOf(Row row) {
+        return MAP_ENTRY_BYTES + keyBytesOf(row) + valueBytesOf(row);
     }
 }

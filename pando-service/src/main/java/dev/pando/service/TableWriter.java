@@ -82,9 +82,11 @@ final class TableWriter extends TableReader implements Transaction {
 
     private <V> void write(TableCodec<?, V> codec, byte[] key, byte @Nullable [] stored, V value) {
         Objects.requireNonNull(value, "A table cannot hold null. To delete a row, call remove().");
-        byte[] encoded = stored == null || isFullyKnown(codec, stored)
-                ? codec.values().encode(value)
-                : codec.overwrite(key, stored, value);
+        int storedBytes = stored == null ? 0 : stored.length;
+        // A value that equals the stored one is no change, whatever its size.
+        byte[] written = codec.values().encode(value, bytes -> attempt.checkLimits(bytes > storedBytes ? bytes : 0));
+        byte[] encoded =
+                stored == null || isFullyKnown(codec, stored) ? written : codec.overwrite(key, stored, written);
         if (!Arrays.equals(encoded, stored)) {
             change(key, stored, encoded);
         }

@@ -82,7 +82,7 @@ final class LogEndpoints {
 
     private <T> CompletableFuture<T> withPayload(Exchange exchange, Function<byte[], CompletableFuture<T>> append) {
         return exchange.contentType().equals(Exchange.JSON)
-                ? exchange.withBody(maxJsonBytes(), service.bodies(), body -> append.apply(PayloadJson.parse(body)))
+                ? exchange.withJsonBody(maxJsonBytes(), service.bodies(), body -> append.apply(PayloadJson.parse(body)))
                 : exchange.withBody(log.maxEntryBytes(), service.bodies(), append);
     }
 
@@ -101,7 +101,7 @@ final class LogEndpoints {
     private void appendNumbered(Exchange exchange, SessionEndpoints.Numbered numbered, boolean isMany) {
         Function<List<byte[]>, CompletableFuture<List<Appended>>> append = payloads -> appendOnce(numbered, payloads);
         CompletableFuture<List<Appended>> appended = isMany
-                ? exchange.withBody(MAX_NUMBERED_BODY, service.bodies(), body -> append.apply(lines(body)))
+                ? exchange.withJsonBody(MAX_NUMBERED_BODY, service.bodies(), body -> append.apply(lines(body)))
                 : withPayload(exchange, payload -> append.apply(List.of(payload)));
         exchange.then(appended, where -> {
             IndexRuns runs = new IndexRuns();

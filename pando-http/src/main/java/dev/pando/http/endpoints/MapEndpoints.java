@@ -182,7 +182,7 @@ public final class MapEndpoints {
         SessionEndpoints.Numbered numbered =
                 SessionEndpoints.numbered(exchange, service.member()).orElse(null);
         int maxBytes = Json.maxBodyBytes(service.member().log().maxEntryBytes());
-        CompletableFuture<MapTransaction.Result> committed = exchange.withBody(maxBytes, service.bodies(), body -> {
+        CompletableFuture<MapTransaction.Result> committed = exchange.withJsonBody(maxBytes, service.bodies(), body -> {
             TransactionJson.parse(body, transaction, key -> checkShard(exchange, key));
             return numbered == null
                     ? service.within(transaction.commitAsync())

@@ -67,10 +67,11 @@ final class QueueEndpoints {
         }
         boolean isRaw = exchange.contentType().equals(Exchange.BYTES);
         int maxBytes = service.member().log().maxEntryBytes();
-        CompletableFuture<Long> offered = exchange.withBody(
-                isRaw ? maxBytes : Json.maxBodyBytes(maxBytes),
-                service.bodies(),
-                body -> queues.write(exchange, queue -> queue.offerAsync(isRaw ? body : PayloadJson.parse(body))));
+        Function<byte[], CompletableFuture<Long>> offer =
+                body -> queues.write(exchange, queue -> queue.offerAsync(isRaw ? body : PayloadJson.parse(body)));
+        CompletableFuture<Long> offered = isRaw
+                ? exchange.withBody(maxBytes, service.bodies(), offer)
+                : exchange.withJsonBody(Json.maxBodyBytes(maxBytes), service.bodies(), offer);
         exchange.thenRespond(offered, id -> exchange.respond(Json.object().put("id", id)));
     }
 

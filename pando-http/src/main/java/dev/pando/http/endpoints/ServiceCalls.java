@@ -7,10 +7,11 @@ import dev.pando.http.json.Utf8;
 import dev.pando.http.problem.ClientText;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
+import dev.pando.http.request.DecodedBodies;
 import dev.pando.http.request.Exchange;
 import dev.pando.http.request.Route;
 import dev.pando.http.request.Rule;
-import dev.pando.service.tools.ExactJson;
+import dev.pando.internal.limit.CallMemory;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.Reply;
@@ -52,18 +53,22 @@ final class ServiceCalls {
 
     private void submit(Exchange exchange, JsonService.Request command) {
         CompletableFuture<Reply> reply = start(exchange, command.name());
-        exchange.then(ServiceProblems.ofCommand(reply), done -> respond(exchange, command.hasResult(), done));
+        exchange.then(
+                ServiceProblems.ofCommand(reply),
+                done -> respond(exchange, command.hasResult(), done, Reply::encodeValue));
     }
 
     /** Responds to a keyed command that this release does not declare. Another release may have applied it. */
     void submitUndeclared(Exchange exchange, String command, ProblemException notFound) {
         CompletableFuture<Reply> reply = start(exchange, command).exceptionally(failure -> {
             ProblemException problem = ProblemException.of(failure);
-            throw problem.problem() == Problem.OUTCOME_UNKNOWN ? problem : notFound;
+            boolean isUndecided =
+                    problem.problem() == Problem.OUTCOME_UNKNOWN || problem.problem() == Problem.OVERLOADED;
+            throw isUndecided ? problem : notFound;
         });
         exchange.then(
                 ServiceProblems.ofCommand(reply),
-                done -> respond(exchange, !done.value().isNull(), done));
+                done -> respond(exchange, !done.value().isNull(), done, Reply::encodeValue));
     }
 
     private CompletableFuture<Reply> start(Exchange exchange, String command) {
@@ -71,7 +76,7 @@ final class ServiceCalls {
                 .map(Utf8::ofHeader)
                 .map(ServiceCalls::unquote)
                 .orElse(null);
-        return withJson(exchange, json -> context.within(calls.submit(command, json, key)));
+        return withJson(exchange, command, json -> context.within(calls.submit(command, json, key)));
     }
 
     /** Removes the quotes around an entity tag, or around an Idempotency-Key in the form that its specification has. */
@@ -81,17 +86,22 @@ final class ServiceCalls {
     }
 
     /** Decoding runs the application's constructors, so it leaves the thread that serves all connections. */
-    private <T> CompletableFuture<T> withJson(Exchange exchange, Function<byte[], CompletableFuture<T>> use) {
+    private <T> CompletableFuture<T> withJson(
+            Exchange exchange, String request, Function<byte[], CompletableFuture<T>> use) {
         int maxBytes = Json.maxBodyBytes(context.member().log().maxEntryBytes());
+        Function<byte[], CompletableFuture<T>> withinBudget = json -> {
+            long bytes = service.decodedSizeOf(request).bytesOf(json) + DecodedBodies.buffersOf(json);
+            return DecodedBodies.PROCESS.during(bytes, () -> use.apply(json));
+        };
         return exchange.withBody(maxBytes, context.bodies(), json -> CompletableFuture.completedFuture(json)
-                .thenComposeAsync(use, context.executor()));
+                .thenComposeAsync(withinBudget, context.executor()));
     }
 
     private void read(Exchange exchange, JsonService.Request query) {
         Consistency consistency = KeyRequests.consistency(exchange);
         Optional<Long> known = exchange.query("changedFrom").map(ServiceCalls::checksumOf);
         long waitMs = exchange.queryNumber("waitMs", 0, MAX_WAIT_MS).orElse(known.isPresent() ? DEFAULT_WAIT_MS : 0);
-        CompletableFuture<Reply> reply = withJson(exchange, json -> {
+        CompletableFuture<Reply> reply = withJson(exchange, query.name(), json -> {
             CompletableFuture<Reply> present = context.read(exchange, calls.read(query.name(), json, consistency));
             return present.thenComposeAsync(
                     first -> {
@@ -104,7 +114,7 @@ final class ServiceCalls {
         });
         exchange.then(ServiceProblems.ofQuery(reply), done -> {
             exchange.header("ETag", "\"" + Long.toHexString(done.checksum()) + "\"");
-            respond(exchange, query.hasResult(), done);
+            respond(exchange, query.hasResult(), done, ServiceCalls::encodeQueryResult);
         });
     }
 
@@ -128,12 +138,21 @@ final class ServiceCalls {
         }
     }
 
-    private static void respond(Exchange exchange, boolean hasResult, Reply reply) {
+    /** Unlike a command, a query has had no effect, so it can still fail for lack of memory. */
+    private static byte[] encodeQueryResult(Reply reply) {
+        try {
+            return reply.encodeValue(CallMemory.PROCESS);
+        } catch (IllegalStateException e) {
+            throw new ProblemException(Problem.HANDLER_FAILED, "The query failed. Cause: " + e);
+        }
+    }
+
+    private static void respond(Exchange exchange, boolean hasResult, Reply reply, Function<Reply, byte[]> encoder) {
         if (reply.error() != null) {
             throw ServiceProblems.declared(reply.error(), reply);
         }
         if (hasResult) {
-            exchange.respond(200, Exchange.JSON, ExactJson.bytes(reply.value()));
+            exchange.respond(200, Exchange.JSON, encoder.apply(reply));
         } else {
             exchange.respond(204);
         }

@@ -9,6 +9,7 @@ import dev.pando.http.json.Json;
 import dev.pando.http.problem.ClientText;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
+import dev.pando.service.values.DecodedSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +44,9 @@ public final class Exchange {
 
     /** Maximum body size of an admin request. */
     private static final int MAX_ADMIN_BODY_BYTES = 64 << 10;
+
+    /** Ordinary admin requests and renewals are smaller, and must succeed while other bodies fill the budget. */
+    private static final int MAX_UNCOUNTED_BODY_BYTES = 2 << 10;
 
     /** Maximum size of a rejected request's body that is read and discarded. */
     private static final long MAX_DISCARDED_BYTES = 16 << 20;
@@ -196,6 +200,15 @@ public final class Exchange {
                 .whenComplete((done, failure) -> share.close());
     }
 
+    /** Like {@link #withBody}, for JSON that decodes to a few strings or byte arrays. */
+    public <T> CompletableFuture<T> withJsonBody(
+            int maxBytes, BodyBudget budget, Function<byte[], CompletableFuture<T>> use) {
+        return withBody(
+                maxBytes,
+                budget,
+                json -> DecodedBodies.PROCESS.during(DecodedBodies.buffersOf(json), () -> use.apply(json)));
+    }
+
     private CompletableFuture<byte[]> body(int maxBytes) {
         Content.Source paced = new RateCheckedBody(request, new MinimumRate(nanoTime));
         long length = bodyLength(request);
@@ -213,7 +226,7 @@ public final class Exchange {
     /** Reads the body as a JSON object that may have only the given fields. An empty body is an empty object. */
     public CompletableFuture<ObjectNode> jsonBody(String... fields) {
         return body(MAX_ADMIN_BODY_BYTES).thenApply(bytes -> {
-            ObjectNode object = bytes.length == 0 ? Json.object() : Json.parseObject(bytes);
+            ObjectNode object = bytes.length == 0 ? Json.object() : parseObject(bytes);
             object.fieldNames().forEachRemaining(name -> {
                 if (!List.of(fields).contains(name)) {
                     throw ProblemException.invalid("Unknown field '" + ClientText.brief(name)
@@ -223,6 +236,16 @@ public final class Exchange {
             admission().bodyParsed(object);
             return object;
         });
+    }
+
+    private static ObjectNode parseObject(byte[] json) {
+        if (json.length <= MAX_UNCOUNTED_BODY_BYTES) {
+            return Json.parseObject(json);
+        }
+        BodyBudget.Share share = DecodedBodies.PROCESS.reserve(DecodedSize.OF_TREE.bytesOf(json));
+        try (share) {
+            return Json.parseObject(json);
+        }
     }
 
     /** Continues on a server thread when the future completes. A failure is sent as a problem response. */

@@ -51,6 +51,9 @@ public enum HeapLimit {
     /** The bodies of HTTP requests. */
     HTTP_BODIES(8, 64 << 20),
 
+    /** The objects that are decoded from those bodies. */
+    HTTP_DECODED_BODIES(4, Long.MAX_VALUE),
+
     /** Older entries that are read for HTTP clients. */
     HTTP_READS(8, 128 << 20);
 

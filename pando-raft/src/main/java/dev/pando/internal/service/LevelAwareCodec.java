@@ -7,6 +7,13 @@ import java.nio.ByteBuffer;
 public interface LevelAwareCodec<T> extends Codec<T> {
     T decode(ByteBuffer bytes, int protocolLevel);
 
+    /**
+     * Checks a command that is not in the log yet. Unlike decoding, this check may become stricter in a new release.
+     *
+     * @throws IllegalArgumentException if the command must not be submitted
+     */
+    default void checkNew(byte[] command) {}
+
     static <T> T decode(Codec<T> codec, ByteBuffer bytes, int protocolLevel) {
         return codec instanceof LevelAwareCodec<T> aware ? aware.decode(bytes, protocolLevel) : codec.decode(bytes);
     }

@@ -1,5 +1,6 @@
 package dev.pando.service.tables;
 
+import dev.pando.internal.limit.CallMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A limit on encoded keys and values, which several stores may share. Thread-safe. */
@@ -30,6 +31,7 @@ public final class HeapBudget {
 
     void add(long bytes) {
         usedBytes.addAndGet(bytes);
+        CallMemory.PROCESS.addState(bytes);
     }
 
     /** Returns a negative size while the limit is exceeded, as it can be after a change of the heap or the leader. */

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes the keys of one table. Each starts with the table's name and a zero byte. Immutable. */
 public final class KeyCodec<K> {
+    /** The objects of one part of a key, such as a string and its array, without their content. */
+    private static final int DECODED_PART_BYTES = 32;
+
     private final String table;
     private final Class<K> declared;
     private final KeyType type;
@@ -99,6 +102,11 @@ public final class KeyCodec<K> {
                             + "'. Write it as the table's rows show it.",
                     e);
         }
+    }
+
+    /** Estimates the heap that an encoded key takes once it is decoded. */
+    public long decodedBytesOf(byte[] key) {
+        return (long) DECODED_PART_BYTES * parts.size() + key.length - start.length;
     }
 
     public boolean startsWithInstant() {

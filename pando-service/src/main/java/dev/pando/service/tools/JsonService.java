@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessRole;
 import dev.pando.Codec;
 import dev.pando.Member;
+import dev.pando.service.values.DecodedSize;
 import dev.pando.service.values.JsonSchemas;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,9 @@ public interface JsonService {
 
     /** Returns the commands and queries in the order of their declaration. */
     List<Request> requests();
+
+    /** Returns how much heap the JSON of a command or query takes once it is decoded. The name may be unknown. */
+    DecodedSize decodedSizeOf(String request);
 
     RequestSchemas schemasOf(Request request, JsonSchemas schemas);
 

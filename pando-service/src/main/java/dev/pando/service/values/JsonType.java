@@ -21,6 +21,7 @@ import dev.pando.json.JsonCodec;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the values of one declared type as JSON. Thread-safe. */
@@ -136,6 +137,15 @@ public final class JsonType {
     public byte[] encode(@Nullable Object value) {
         try {
             return writer.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw encodingFailed(e);
+        }
+    }
+
+    /** @param limit see {@link MeteredOutput#collect} */
+    byte[] encode(Object value, LongConsumer limit) {
+        try {
+            return MeteredOutput.collect(out -> writer.writeValue(out, value), limit);
         } catch (IOException e) {
             throw encodingFailed(e);
         }

@@ -21,7 +21,10 @@ public final class RequestJson {
     private final @Nullable JsonType reduced;
 
     private final boolean mayBeSorted;
-    private final TypedJson typed;
+    private final DecodedSize decodedSize;
+
+    /** Null until it is first needed. */
+    private volatile @Nullable TypedJson typed;
 
     /** Null until it is first needed. */
     private volatile @Nullable String example;
@@ -34,7 +37,7 @@ public final class RequestJson {
         FieldEncoding reduction = new FieldEncoding(complete.constructType(request), complete, /* addsFields= */ false);
         this.exact = JsonType.ofRequest(type, JsonType.exact(type, own));
         this.original = JsonType.ofRequest(type, complete);
-        this.typed = new TypedJson(exact.reorderingReader());
+        this.decodedSize = DecodedSize.of(type);
         this.reduced = reduction.changesAnything()
                 ? JsonType.ofRequest(type, JsonType.keepingOrder(complete).registerModule(reduction))
                 : null;
@@ -58,9 +61,10 @@ public final class RequestJson {
         return own;
     }
 
-    /** @throws IllegalArgumentException if a sorted collection in the request would lose its order */
+    /** @throws IllegalArgumentException if a sorted collection in the request would lose its order, or see {@link #checkNew} */
     public byte[] encode(Object request) {
         byte[] json = exact.encode(request);
+        checkNew(json);
         if (mayBeSorted) {
             exact.requireOrderIsKept(json);
         }
@@ -69,6 +73,30 @@ public final class RequestJson {
         }
         byte[] shorter = reduced.encode(request);
         return Arrays.equals(shorter, json) || survives(reduced, request) ? shorter : json;
+    }
+
+    /**
+     * Checks the limits that apply only to a request which is not in the log yet.
+     *
+     * @throws InvalidJsonException if a decimal's exponent is too large
+     */
+    public void checkNew(byte[] json) {
+        if (Exponents.mayExceedLimit(json)) {
+            typed().checkExponents(json);
+        }
+    }
+
+    private TypedJson typed() {
+        TypedJson known = typed;
+        if (known == null) {
+            known = new TypedJson(exact);
+            typed = known;
+        }
+        return known;
+    }
+
+    public DecodedSize decodedSize() {
+        return decodedSize;
     }
 
     /** Returns whether a form carries all the data of a request to a member of release 0.5. */
@@ -88,7 +116,7 @@ public final class RequestJson {
 
     /** @throws InvalidJsonException if JSON from outside the application is not a request of this type */
     public Object decodeTyped(byte[] json) {
-        return typed.decode(json);
+        return typed().decode(json);
     }
 
     public ObjectNode schema(JsonSchemas schemas) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class RowJson<V> {
     private final Class<V> type;
     private final JsonType json;
     private final ObjectReader reader;
+    private final DecodedSize decodedSize;
 
     /** Whether every value that can be encoded can also be decoded. */
     private final boolean isPlainData;
@@ -57,6 +59,11 @@ public final class RowJson<V> {
                 .without(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
                 .without(DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES);
         this.isPlainData = Types.isPlainData(declared);
+        this.decodedSize = DecodedSize.of(declared);
+    }
+
+    public DecodedSize decodedSize() {
+        return decodedSize;
     }
 
     /** Kotlin reads an omitted property as its default value, so a {@code @JvmRecord} must not omit a null. */
@@ -92,7 +99,12 @@ public final class RowJson<V> {
 
     /** @throws IllegalArgumentException unless the value can be encoded and decoded again */
     public byte[] encode(V value) {
-        byte[] encoded = json.encode(value);
+        return encode(value, MeteredOutput.UNLIMITED);
+    }
+
+    /** @param limit receives the size of a large value while it is encoded, and throws if that is too much */
+    public byte[] encode(V value, LongConsumer limit) {
+        byte[] encoded = json.encode(value, limit);
         if (!isPlainData) {
             requireNoLostFields(decode(encoded));
         }
@@ -130,16 +142,15 @@ public final class RowJson<V> {
     }
 
     /**
-     * Encodes a value that replaces a stored one, with the stored one's unknown fields.
+     * Adds a stored value's unknown fields to the encoded value that replaces it.
      *
      * @param decoded the result of {@link #decode} for the stored value, which the application has not changed
      * @throws IllegalArgumentException if an unknown field has no certain place in the new value
      */
-    public byte[] overwrite(byte[] stored, Decoded<V> decoded, V value) {
+    public byte[] overwrite(byte[] stored, Decoded<V> decoded, byte[] written) {
         if (decoded.unknownFields.isEmpty()) {
-            return encode(value);
+            return written;
         }
-        byte[] written = encode(value);
         byte[] known = json.encode(decoded.value);
         List<Field> foreign = difference(decoded.unknownFields, unknownFieldsOf(known));
         if (foreign.isEmpty()) {

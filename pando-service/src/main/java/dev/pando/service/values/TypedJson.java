@@ -12,6 +12,7 @@ import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.exc.StreamReadException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
@@ -52,9 +53,15 @@ final class TypedJson {
             "Duration", "PT1H30M",
             "Period", "P1M2D");
 
+    /** Reads all that a Java caller can write. */
+    private static final JsonFactory UNLIMITED_PARSERS = JsonType.newFactory();
+
+    private final ObjectReader lenient;
     private final ObjectReader reader;
 
-    TypedJson(ObjectReader lenient) {
+    TypedJson(JsonType exact) {
+        ObjectMapper checking = exact.mapper().copy().registerModule(Exponents.checkingText());
+        this.lenient = JsonType.ofRequest(exact.type(), checking).reorderingReader();
         this.reader = lenient.with(
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                         DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
@@ -63,6 +70,7 @@ final class TypedJson {
 
     /** Decodes blank text as a request without fields. */
     Object decode(byte[] json) {
+        checkExponentsOfNumbers(json); // without the quick test of the bytes, because Jackson also reads UTF-16
         Object request;
         try (JsonParser parser = parserOf(json)) {
             request = read(parser);
@@ -77,6 +85,30 @@ final class TypedJson {
             throw invalid(missing, "is missing, is null or contains null", null);
         }
         return request;
+    }
+
+    /** Applies only the limit of {@link Exponents}. Decoding reports any other problem. */
+    void checkExponents(byte[] json) {
+        checkExponentsOfNumbers(json);
+        try {
+            lenient.readValue(json);
+        } catch (Exponents.OutOfRangeException e) {
+            throw invalid(pathOf(e), problemOf(e), e);
+        } catch (IOException e) {
+            // Not a matter of exponents.
+        }
+    }
+
+    private static void checkExponentsOfNumbers(byte[] json) {
+        try (JsonParser parser = UNLIMITED_PARSERS.createParser(json)) {
+            try {
+                Exponents.checkNumbers(parser);
+            } catch (Exponents.OutOfRangeException e) {
+                throw invalid(pathOf(parser.getParsingContext()), problemOf(e), e);
+            }
+        } catch (IOException e) {
+            // Decoding reports malformed JSON.
+        }
     }
 
     static JsonParser parserOf(byte[] json) throws IOException {
@@ -114,6 +146,9 @@ final class TypedJson {
 
     private static String problemOf(JsonMappingException failure) {
         Throwable cause = failure.getCause();
+        if (failure instanceof Exponents.OutOfRangeException) {
+            return failure.getOriginalMessage();
+        }
         if (failure instanceof UnrecognizedPropertyException unknown) {
             String known = unknown.getKnownPropertyIds().stream()
                     .map(String::valueOf)

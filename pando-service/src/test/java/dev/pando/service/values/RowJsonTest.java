@@ -90,7 +90,7 @@ final class RowJsonTest {
     private static <V> String overwrite(ObjectMapper mapper, Class<V> type, String stored, V value) {
         RowJson<V> json = new RowJson<>(type, mapper);
         byte[] bytes = stored.replace('\'', '"').getBytes(UTF_8);
-        return new String(json.overwrite(bytes, json.decode(bytes), value), UTF_8).replace('"', '\'');
+        return new String(json.overwrite(bytes, json.decode(bytes), json.encode(value)), UTF_8).replace('"', '\'');
     }
 
     @SuppressWarnings("unchecked")

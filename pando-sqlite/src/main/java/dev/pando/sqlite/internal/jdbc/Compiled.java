@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import dev.pando.internal.limit.CallMemory;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -63,7 +64,7 @@ public final class Compiled extends JDBC4PreparedStatement {
             return null;
         }
         try (ResultSet result = open(values, 0)) {
-            return Rows.read(result);
+            return Rows.read(result, CallMemory.PROCESS);
         }
     }
 

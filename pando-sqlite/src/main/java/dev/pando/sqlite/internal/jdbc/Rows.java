@@ -1,5 +1,7 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import dev.pando.OverloadedException;
+import dev.pando.internal.limit.CallMemory;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -7,9 +9,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /** A result on the heap. Each value has one of SQLite's five types. */
 public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
+    private static final String REMEDY = "The whole result of RETURNING is held at once. Return fewer rows or columns,"
+            + " or iterate over a SELECT instead.";
+
+    // Estimates of the objects around the content.
+    private static final int ROW_BYTES = 48;
+    private static final int NUMBER_BYTES = 24;
+    private static final int TEXT_BYTES = 48;
+
     /** The metadata that does not follow from a column's values. */
     public record Column(String name, String table, int type, String typeName) {}
 
@@ -19,7 +31,16 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
                 List.of(column), key == null ? List.of() : List.of(Collections.<@Nullable Object>singletonList(key)));
     }
 
-    static Rows read(ResultSet result) throws SQLException {
+    /** @throws SQLException with the code {@code SQLITE_TOOBIG} if the rows do not fit the budget */
+    static Rows read(ResultSet result, CallMemory memory) throws SQLException {
+        try (CallMemory.Share share = memory.open(REMEDY)) {
+            return read(result, share);
+        } catch (IllegalStateException | OverloadedException e) { // only an SQLException undoes the statement
+            throw new SQLiteException(e.getMessage(), SQLiteErrorCode.SQLITE_TOOBIG);
+        }
+    }
+
+    private static Rows read(ResultSet result, CallMemory.Share share) throws SQLException {
         ResultSetMetaData metadata = result.getMetaData();
         List<Column> columns = new ArrayList<>();
         for (int i = 1; i <= metadata.getColumnCount(); i++) {
@@ -30,14 +51,31 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
                     metadata.getColumnTypeName(i)));
         }
         List<List<@Nullable Object>> values = new ArrayList<>();
+        long heldBytes = 0;
         while (result.next()) {
             List<@Nullable Object> row = new ArrayList<>(columns.size());
             for (int i = 1; i <= columns.size(); i++) {
                 row.add(result.getObject(i));
             }
             values.add(row);
+            long bytes = bytesOf(row);
+            heldBytes += bytes;
+            share.hold(heldBytes);
+            share.allocated(bytes);
         }
         return new Rows(columns, values);
+    }
+
+    private static long bytesOf(List<@Nullable Object> row) {
+        long bytes = ROW_BYTES;
+        for (Object value : row) {
+            if (value instanceof String text) {
+                bytes += TEXT_BYTES + text.length();
+            } else {
+                bytes += value instanceof byte[] blob ? NUMBER_BYTES + blob.length : NUMBER_BYTES;
+            }
+        }
+        return bytes;
     }
 
     /** @param maxRows 0 for no limit */

@@ -1,0 +1,79 @@
+package dev.pando.internal.limit;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.OverloadedException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class CallMemoryTest {
+    private static final long MIB = 1 << 20;
+
+    private final HeapReserve reserve = new HeapReserve(15 * MIB);
+
+    /** Has a budget of 10 MiB. */
+    private final CallMemory memory = new CallMemory(15 * MIB, reserve);
+
+    private CallMemory.Share holding(long bytes) {
+        CallMemory.Share share = memory.open("Use less.");
+        share.hold(bytes);
+        return share;
+    }
+
+    @Test
+    void callBeyondTheBudgetFailsWithItsRemedyAndHoldsNothing() {
+        CallMemory.Share share = holding(9 * MIB);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> share.hold(11 * MIB))
+                .withMessageContainingAll("10 MiB", "Use less.");
+        assertThatCode(() -> holding(9 * MIB)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void callsShareTheBudgetButASmallOneAlwaysRuns() {
+        holding(10 * MIB - CallMemory.STEP_BYTES);
+
+        assertThatThrownBy(() -> holding(MIB)).isInstanceOf(OverloadedException.class);
+        assertThatCode(() -> holding(CallMemory.STEP_BYTES)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void stateOnTheHeapLowersTheBudget() {
+        memory.addState(6 * MIB);
+
+        assertThatIllegalStateException().isThrownBy(() -> holding(7 * MIB)).withMessageContaining("6 MiB");
+    }
+
+    @Test
+    void shareThatAnotherThreadClosesIsReleasedOnceAndCannotGrow() {
+        CallMemory.Share abandoned = holding(6 * MIB);
+
+        CompletableFuture.runAsync(abandoned::close).join();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> abandoned.hold(7 * MIB))
+                .withMessageContaining("ended");
+        abandoned.close();
+
+        holding(9 * MIB);
+        assertThatThrownBy(() -> holding(2 * MIB)).isInstanceOf(OverloadedException.class);
+    }
+
+    @Test
+    void exhaustedHeapFailsOnlyTheLargeCallsThatAreRunning() {
+        CallMemory.Share large = memory.open("Use less.");
+        CallMemory.Share small = memory.open("Use less.");
+        large.allocated(100 * MIB);
+        small.allocated(CallMemory.STEP_BYTES);
+
+        reserve.free();
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> large.allocated(MIB))
+                .withMessageContainingAll("ran out", "Use less.");
+        assertThatCode(() -> small.allocated(CallMemory.STEP_BYTES)).doesNotThrowAnyException();
+        assertThatCode(() -> memory.open("Use less.").allocated(100 * MIB)).doesNotThrowAnyException();
+    }
+}

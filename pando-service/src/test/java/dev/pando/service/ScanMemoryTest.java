@@ -1,0 +1,100 @@
+package dev.pando.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.OverloadedException;
+import dev.pando.internal.limit.CallMemory;
+import dev.pando.service.tables.Tree;
+import dev.pando.service.values.JsonType;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Scans tables, and encodes results, in a process whose calls may hold 1 MiB. */
+final class ScanMemoryTest {
+    private static final Table<String, String> TEXTS = Table.of("texts", String.class, String.class);
+    private static final Table<Integer, Codes> CODES = Table.of("codes", Integer.class, Codes.class);
+    private static final int TEXT_COUNT = 2_000;
+
+    /** Each table takes about 2 MB once it is decoded, although the codes have only 160 KB of JSON. */
+    private static final Tree ROWS = rows();
+
+    private final CallMemory memory = new CallMemory(3 << 19);
+
+    record Codes(List<String> codes) {}
+
+    record Listing() implements Query<List<String>> {}
+
+    private static Tree rows() {
+        Tree rows = Tree.EMPTY;
+        for (int i = 0; i < TEXT_COUNT; i++) {
+            rows = rows.put(TEXTS.keys().encode("k".repeat(600) + i), ("\"" + "v".repeat(600) + "\"").getBytes(UTF_8));
+        }
+        for (int i = 0; i < 400; i++) {
+            rows = rows.put(CODES.keys().encode(i), ("{\"codes\":[" + "\"a\",".repeat(99) + "\"a\"]}").getBytes(UTF_8));
+        }
+        return rows;
+    }
+
+    private TableReader begin() {
+        var codecs = TableCodec.byName(List.of(TEXTS, CODES), JsonType.newMapper());
+        return new TableReader(new TableReader.Catalog(codecs, new HashSet<>(), memory), ROWS, () -> {});
+    }
+
+    @Test
+    void eachCollectingMethodFailsBeyondTheBudgetAndNamesTheRemedies() {
+        Scan<String, String> all = begin().scan(TEXTS);
+
+        for (Runnable collect : List.<Runnable>of(all::keys, all::values, all::toMap)) {
+            assertThatIllegalStateException().isThrownBy(collect::run).withMessageContainingAll("limit()", "iterate");
+        }
+        assertThat(all.limit(500).toMap()).hasSize(500);
+        assertThat(all.stream().filter(row -> row.getValue().length() == 600)).hasSize(TEXT_COUNT);
+    }
+
+    @Test
+    void rowsCountAsTheirObjectsAndNotAsTheirJson() {
+        assertThatIllegalStateException().isThrownBy(begin().scan(CODES)::values);
+    }
+
+    @Test
+    void pagesThatOneCallDropsDoNotAddUp() {
+        Scan<String, String> page = begin().scan(TEXTS).limit(1_000);
+
+        for (int i = 0; i < 5; i++) {
+            assertThat(page.values()).hasSize(1_000);
+        }
+    }
+
+    @Test
+    void callHoldsItsRowsUntilAnyThreadEndsItsTransaction() {
+        TableReader first = begin();
+        first.scan(TEXTS).limit(1_000).values();
+        Scan<String, String> second = begin().scan(TEXTS).limit(1_000);
+        assertThatThrownBy(second::values)
+                .isInstanceOf(OverloadedException.class)
+                .hasMessageContaining("limit()");
+
+        CompletableFuture.runAsync(first::end).join();
+
+        assertThat(second.values()).hasSize(1_000);
+    }
+
+    @Test
+    void endlessResultOfAQueryFailsAndReleasesItsMemory() {
+        Service service = Service.named("texts").query("listing", Listing.class);
+        Outcome endless = new Outcome.Result("listing", Collections.nCopies(Integer.MAX_VALUE, "text"), null);
+        Outcome large = new Outcome.Result("listing", Collections.nCopies(50_000, "text"), null);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> OutcomeJson.encode(service.declarations(), endless, memory))
+                .withMessageContaining("result is too large");
+        assertThat(OutcomeJson.encode(service.declarations(), large, memory))
+                .isEqualTo(service.type().results().encode(large));
+    }
+}
