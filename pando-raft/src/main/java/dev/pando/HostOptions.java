@@ -76,11 +76,11 @@ public final class HostOptions {
     }
 
     /**
-     * Runs the state machines of some groups on a pool of their own, so that they can block without delaying the other
-     * groups. Default: none.
+     * Runs the state machines and queries of some groups on pools of their own, so that they can block without
+     * delaying the other groups. Default: none.
      *
      * @param groups selects the groups by name
-     * @param count the size of the pool, 1 to 1,024
+     * @param count the size of the pool for their state machines, 1 to 1,024
      */
     public HostOptions blockingGroups(Predicate<String> groups, int count) {
         Objects.requireNonNull(groups, "groups");

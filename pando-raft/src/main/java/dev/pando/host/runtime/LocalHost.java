@@ -109,8 +109,7 @@ public final class LocalHost implements Host, AccessControlled {
     private static BlockingGuard guard(HostResources host) {
         BlockingGuard guard = BlockingGuard.NONE;
         for (LoopKind kind : LoopKind.values()) {
-            boolean exists = kind != LoopKind.BLOCKING_MACHINES || host.hostOptions.blockingThreads() > 0;
-            if (kind != LoopKind.NOTIFIER && exists) {
+            if (kind != LoopKind.NOTIFIER) {
                 guard = guard.rejecting(
                         host.loop(kind, "pando-host-guard")::needsCurrentThread,
                         "a state machine, a continuation of a future, or other code on one of this host's threads");

@@ -66,8 +66,7 @@ final class ReplicaEnvironment implements Environment {
 
     @Override
     public EventLoop loop(LoopKind kind, String name, Consumer<Throwable> onFailure) {
-        return host.environment.loop(
-                kind == LoopKind.MACHINES && isBlocking ? LoopKind.BLOCKING_MACHINES : kind, name, onFailure);
+        return host.environment.loop(isBlocking ? kind.inBlockingGroup() : kind, name, onFailure);
     }
 
     @Override

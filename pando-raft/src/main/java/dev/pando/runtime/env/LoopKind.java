@@ -12,12 +12,25 @@ public enum LoopKind {
     SNAPSHOTS,
     /** Runs state machines. */
     MACHINES,
-    /** Runs state machines that the application has declared as blocking. */
+    /** Runs state machines that have a store, and so wait for the disk. */
+    STORES,
+    /** Runs the state machines of the groups that the application has declared as blocking. */
     BLOCKING_MACHINES,
     /** Runs the concurrent reads of state machines. */
     QUERIES,
+    /** Runs the concurrent reads of the groups that the application has declared as blocking. */
+    BLOCKING_QUERIES,
     /** Completes futures and feeds listeners. */
     DELIVERY,
     /** Calls subscribers, which may block for any time. */
-    NOTIFIER
+    NOTIFIER;
+
+    /** Returns the kind of this work in a group that is declared as blocking. */
+    public LoopKind inBlockingGroup() {
+        return switch (this) {
+            case MACHINES, STORES -> BLOCKING_MACHINES;
+            case QUERIES -> BLOCKING_QUERIES;
+            default -> this;
+        };
+    }
 }

@@ -78,7 +78,7 @@ public final class MemberLoops {
         this.environment = environment;
         this.projectionLoopName = name + "-projection";
         this.withMachines = !options.machines().isEmpty();
-        LoopKind machineKind = DirectoryFactory.isUsedBy(options) ? LoopKind.BLOCKING_MACHINES : LoopKind.MACHINES;
+        LoopKind machineKind = DirectoryFactory.isUsedBy(options) ? LoopKind.STORES : LoopKind.MACHINES;
         this.node = environment.loop(LoopKind.RAFT, name + "-node", this::failMember);
         this.writer = environment.loop(LoopKind.LOG_WRITER, name + "-writer", this::failMember);
         this.reader = environment.loop(LoopKind.DISK, name + "-reader", this::failMember);

@@ -54,12 +54,11 @@ public final class PooledEnvironment implements Environment {
             case DISK -> new Pool("disk", options.diskThreads(), Mode.BLOCKING);
             case SNAPSHOTS -> new Pool("snapshots", options.threads(), Mode.BLOCKING);
             case MACHINES -> new Pool("machines", options.threads(), Mode.BLOCKING);
-            case BLOCKING_MACHINES ->
-                new Pool(
-                        "blocking",
-                        options.blockingThreads() > 0 ? options.blockingThreads() : Math.max(4, options.threads()),
-                        Mode.BLOCKING);
+            case STORES -> new Pool("stores", Math.max(4, options.threads()), Mode.BLOCKING);
+            case BLOCKING_MACHINES -> new Pool("blocking", Math.max(1, options.blockingThreads()), Mode.BLOCKING);
             case QUERIES -> new Pool("queries", Math.max(4, options.threads()), Mode.BLOCKING);
+            case BLOCKING_QUERIES ->
+                new Pool("blocking-queries", Math.max(4, options.blockingThreads()), Mode.BLOCKING);
             case DELIVERY -> new Pool("delivery", options.threads(), Mode.BLOCKING);
             case NOTIFIER -> new Pool("notifier", NOTIFIER_THREADS, Mode.ELASTIC);
         };

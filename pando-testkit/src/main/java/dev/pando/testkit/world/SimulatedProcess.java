@@ -52,7 +52,7 @@ class SimulatedProcess implements Environment {
         if (kind == LoopKind.MACHINES) {
             return loop(this::runAfterSlowCalls, pace, reported(onFailure), machine::endIfDiskIsDead);
         }
-        if (kind == LoopKind.BLOCKING_MACHINES) {
+        if (kind == LoopKind.STORES) {
             return loop(this::runAfterSlowCalls, pace, reported(onFailure), () -> {});
         }
         return pace != machine.pace()
@@ -64,7 +64,7 @@ class SimulatedProcess implements Environment {
     final LatencyModel pace(LoopKind kind) {
         return switch (kind) {
             case LOG_WRITER, DISK -> machine.diskPace();
-            case SNAPSHOTS, QUERIES -> machine.snapshotPace();
+            case SNAPSHOTS, QUERIES, BLOCKING_QUERIES -> machine.snapshotPace();
             default -> machine.pace();
         };
     }
