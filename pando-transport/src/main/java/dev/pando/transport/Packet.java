@@ -86,6 +86,8 @@ public sealed interface Packet {
      * @param machine the state machine that the payloads are commands for, 1 to 65,535; 0 for none
      * @param payloads at most {@link #MAX_PAYLOADS}
      * @param target the state machine that a client means, or null if it is not stated. Needs protocol level 2
+     * @param timeouts null if they are not stated. An append without payloads that has them only updates those of
+     *     commands that were sent before. Needs protocol level 6
      */
     record Append(
             long session,
@@ -94,8 +96,31 @@ public sealed interface Packet {
             boolean forwarded,
             int machine,
             List<byte[]> payloads,
-            @Nullable MachineRef target)
+            @Nullable MachineRef target,
+            @Nullable Timeouts timeouts)
             implements Packet {
+        /**
+         * How long the callers of consecutive commands still wait.
+         *
+         * @param remainingMs 0 for a caller that has given up, and {@link #NONE} for one that has stated no timeout
+         * @since 0.7
+         */
+        public record Timeouts(long firstSequence, List<Integer> remainingMs) {
+            public static final int NONE = Integer.MAX_VALUE;
+        }
+
+        /** Creates an append that states no timeouts. */
+        public Append(
+                long session,
+                long opened,
+                long firstSequence,
+                boolean forwarded,
+                int machine,
+                List<byte[]> payloads,
+                @Nullable MachineRef target) {
+            this(session, opened, firstSequence, forwarded, machine, payloads, target, null);
+        }
+
         /** Creates an append that does not state its target. */
         public Append(
                 long session, long opened, long firstSequence, boolean forwarded, int machine, List<byte[]> payloads) {

@@ -94,6 +94,9 @@ public final class FeatureLevel {
      */
     public static final int FAILURE_REDACTION = 5;
 
+    /** An append tells the leader how long its callers still wait. Only the connection needs this level. */
+    public static final int CALL_TIMEOUTS = 6;
+
     /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.

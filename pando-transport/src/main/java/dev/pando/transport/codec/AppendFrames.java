@@ -1,6 +1,7 @@
 package dev.pando.transport.codec;
 
 import dev.pando.transport.Packet;
+import dev.pando.transport.Packet.Append.Timeouts;
 import dev.pando.transport.Packet.Query.Freshness;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +23,7 @@ final class AppendFrames {
 
     private static final int FORWARDED = 1;
     private static final int LEASE_SUFFICES = 2;
+    private static final int HAS_TIMEOUTS = 2;
 
     private AppendFrames() {}
 
@@ -34,21 +36,42 @@ final class AppendFrames {
         out.u64(append.session());
         out.u64(append.opened());
         out.u64(append.firstSequence());
-        out.flag(append.forwarded());
+        Timeouts timeouts = append.timeouts();
+        out.u8((append.forwarded() ? FORWARDED : 0) | (timeouts == null ? 0 : HAS_TIMEOUTS));
         out.u16(append.machine());
         out.blobs(append.payloads());
+        if (timeouts != null) {
+            write(timeouts, out);
+        }
         MachineFrames.writeTarget(append.target(), out);
     }
 
     private static Packet.Append append(Input in) throws WireFormatException {
-        return new Packet.Append(
-                in.i64(),
-                in.u63(),
-                in.u63(),
-                in.flag(),
-                in.u16(),
-                in.blobs(Packet.Append.MAX_PAYLOADS),
-                MachineFrames.target(in));
+        long session = in.i64();
+        long opened = in.u63();
+        long firstSequence = in.u63();
+        int flags = in.u8();
+        if ((flags & ~(FORWARDED | HAS_TIMEOUTS)) != 0) {
+            throw new WireFormatException("An append has the unknown flags " + flags + ".");
+        }
+        int machine = in.u16();
+        List<byte[]> payloads = in.blobs(Packet.Append.MAX_PAYLOADS);
+        Timeouts timeouts = (flags & HAS_TIMEOUTS) == 0 ? null : timeouts(in);
+        Packet.MachineRef target = MachineFrames.target(in);
+        boolean isForwarded = (flags & FORWARDED) != 0;
+        return new Packet.Append(session, opened, firstSequence, isForwarded, machine, payloads, target, timeouts);
+    }
+
+    private static void write(Timeouts timeouts, Output out) throws IOException {
+        out.u64(timeouts.firstSequence());
+        out.u32(timeouts.remainingMs().size());
+        for (int remainingMs : timeouts.remainingMs()) {
+            out.u32(remainingMs);
+        }
+    }
+
+    private static Timeouts timeouts(Input in) throws WireFormatException {
+        return new Timeouts(in.u63(), in.list(Integer.BYTES, Packet.Append.MAX_PAYLOADS, Input::u31));
     }
 
     private static void write(Packet.Appended appended, Output out) throws IOException {

@@ -71,6 +71,12 @@ public final class Samples {
                         List.of(new CatalogEntry("users", "pando/map", false), new CatalogEntry("zähler", "", true)));
         Map<String, Packet> samples = new LinkedHashMap<>();
         samples.put("Append-target", new Packet.Append(SESSION, 8, 9, false, 258, List.of(utf8("one")), map));
+        Packet.Append.Timeouts timeouts = new Packet.Append.Timeouts(9, List.of(2000, Packet.Append.Timeouts.NONE));
+        samples.put(
+                "Append-timeouts",
+                new Packet.Append(SESSION, 8, 9, true, 258, List.of(utf8("one"), utf8("")), map, timeouts));
+        Packet.Append.Timeouts givenUp = new Packet.Append.Timeouts(9, List.of(0));
+        samples.put("Append-given-up", new Packet.Append(SESSION, 8, 0, false, 0, List.of(), null, givenUp));
         samples.put("Query-target", new Packet.Query(21, 258, Packet.Query.Freshness.LEASE, utf8("key"), own));
         samples.put(
                 "Query-wait", new Packet.Query(21, 258, Packet.Query.Freshness.LEASE, utf8("key"), own, true, 1000));
@@ -343,7 +349,8 @@ public final class Samples {
         samples.put("Hello-client-2", new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 0));
         samples.put("Hello-client-3", new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0));
         samples.put("Hello-client-4", new Hello(1, 4, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-5", Hello.client(ClusterId.UNKNOWN));
+        samples.put("Hello-client-5", new Hello(1, 5, ClusterId.UNKNOWN, null, null, 0, 0, 0));
+        samples.put("Hello-client-6", Hello.client(ClusterId.UNKNOWN));
         return samples;
     }
 
