@@ -284,16 +284,16 @@ tests:
         exp_alerts:
           - exp_labels: {member: m1, kind: migration, severity: warning}
             exp_annotations:
-              summary: A service's migration fails on leader m1. `pando status` shows the cause.
+              summary: A service's migration fails on member m1. `pando status` shows the cause.
           - exp_labels: {member: m2, kind: deadline, severity: warning}
             exp_annotations:
-              summary: A service's deadline fails on leader m2. `pando status` shows the cause.
+              summary: A service's deadline fails on member m2. `pando status` shows the cause.
       - eval_time: 7m
         alertname: HostReplicasFailing
         exp_alerts:
           - exp_labels: {address: a, severity: warning}
             exp_annotations:
-              summary: Snapshots, projections, migrations or deadlines of 3 groups have failed on host a. `pando groups list` names the groups.
+              summary: Snapshots, projections, migrations, deadlines or handlers of 3 groups have failed on host a. `pando groups list` names the groups.
       - eval_time: 8m
         alertname: HostReplicasFailing
         exp_alerts: []

@@ -93,11 +93,11 @@ groups:
           summary: "The projection of member {{ $labels.member }} has stopped, so its reads fail. `pando status` shows the cause."
 
       - alert: ServiceWorkFailing
-        expr: pando_failing{kind=~"migration|deadline"} == 1
+        expr: pando_failing{kind=~"migration|deadline|handler"} == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A service's {{ $labels.kind }} fails on leader {{ $labels.member }}. `pando status` shows the cause."
+          summary: "A service's {{ $labels.kind }} fails on member {{ $labels.member }}. `pando status` shows the cause."
 
       # Every member that knows of the alarm reports it, so the rule names none of them.
       - alert: StateMachinesDiverged
@@ -215,7 +215,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Snapshots, projections, migrations or deadlines of {{ $value }} groups have failed on host {{ $labels.address }}. `pando groups list` names the groups."
+          summary: "Snapshots, projections, migrations, deadlines or handlers of {{ $value }} groups have failed on host {{ $labels.address }}. `pando groups list` names the groups."
 
       - alert: HostStateMachinesDiverged
         expr: sum by (job) (pando_host_replicas_diverged) > 0

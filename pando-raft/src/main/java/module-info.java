@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // the testkit and the HTTP server are built later
 module dev.pando {
     requires static com.fasterxml.jackson.databind;
+    requires static java.management;
     requires static jdk.jfr;
     requires static tools.jackson.databind;
     requires static transitive org.jspecify;
@@ -61,6 +62,8 @@ module dev.pando {
     exports dev.pando.internal.loop to
             dev.pando.testkit;
     exports dev.pando.internal.service to
+            dev.pando.http,
+            dev.pando.rocksdb,
             dev.pando.sqlite,
             dev.pando.service,
             dev.pando.testkit;

@@ -299,7 +299,15 @@ public record Status(
             MIGRATION,
 
             /** A transactional service's deadline has failed on the leader. Ends when a retry succeeds. */
-            DEADLINE;
+            DEADLINE,
+
+            /**
+             * A transactional service's handler has exceeded its timeout, and its abandoned thread still runs. The
+             * message names the handler, and shows its stack. Ends when all such threads have.
+             *
+             * @since 0.7
+             */
+            HANDLER;
 
             /** Returns the name that the CLI, the HTTP API and the metrics use, such as {@code snapshot}. */
             public String label() {

@@ -37,6 +37,7 @@ final class RuntimeArchitectureTest {
             "statemachine.result",
             "statemachine.snapshot",
             "statemachine.remedy",
+            "statemachine.overdue",
             "statemachine.query",
             "statemachine.evaluation",
             "statemachine",

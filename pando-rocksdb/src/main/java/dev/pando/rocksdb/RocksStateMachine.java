@@ -6,6 +6,7 @@ import dev.pando.FileStateMachine;
 import dev.pando.MachineContext;
 import dev.pando.QueryType;
 import dev.pando.StoreMetrics;
+import dev.pando.internal.service.AbandonableRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -137,11 +138,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
      */
     protected final <T extends @Nullable Object> T inspect(Function<RocksReader, T> function) {
         Transaction transaction = new Transaction(database, buffered, /* isCommand= */ false);
-        try {
-            return function.apply(transaction.reader());
-        } finally {
-            transaction.finish();
-        }
+        return AbandonableRun.current().withCleanup(() -> function.apply(transaction.reader()), transaction::finish);
     }
 
     private Transaction beginCommand() {

@@ -69,7 +69,7 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
     @Override
     public void checkNew(byte[] command) {
         if (Exponents.mayExceedLimit(command)) {
-            RequestType type = typeIn(command);
+            RequestType type = typeIn(service, command);
             int start = Frame.headerOffset(command) + (Frame.keyOf(command) == null ? 0 : RequestKey.BYTES);
             type.body().checkNew(Arrays.copyOfRange(command, start, command.length));
         }
@@ -95,7 +95,7 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
             }
             return BuiltIn.BROWSE.equals(builtIn) ? AccessRole.ADMIN : usual;
         }
-        return Objects.requireNonNullElse(typeIn(encoded).role(), usual);
+        return Objects.requireNonNullElse(typeIn(service, encoded).role(), usual);
     }
 
     /** A lookup reveals a command's result, so it needs at least that command's role. */
@@ -107,7 +107,7 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
 
     @Override
     public String auditAction(byte[] encoded) {
-        return "submit " + typeIn(encoded).name();
+        return "submit " + typeIn(service, encoded).name();
     }
 
     @Override
@@ -126,7 +126,8 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
         return service.declarations().hashCode();
     }
 
-    private RequestType typeIn(byte[] encoded) {
+    /** Returns the type of an encoded command, without running any of the application's code. */
+    static RequestType typeIn(Service service, byte[] encoded) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
         Frame.readForm(bytes, Frame.KEYED);
         return service.declarations().request(Frame.readName(bytes), Command.class);

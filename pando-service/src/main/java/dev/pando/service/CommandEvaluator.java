@@ -13,6 +13,7 @@ import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.tools.Frame;
+import java.nio.BufferUnderflowException;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,10 @@ final class CommandEvaluator<W> {
         if (key != null && used != null) {
             return duplicate(run, Frame.nameOf(encoded), key, used);
         }
-        Request request = decode(encoded);
+        RequestType type = typeOf(encoded);
+        run.admit(stats.apply(type).handler());
+        batch.onAbandoned = () -> fault(batch, run, type, run.timedOut(), /* isLimit= */ true);
+        Request request = decode(run, encoded);
         if (request.requiredVersion > batch.version) {
             throw new NotDoneException("The " + request.type + RejectionMarks.NEEDS_VERSION + request.requiredVersion
                     + " of "
@@ -70,15 +74,26 @@ final class CommandEvaluator<W> {
         return inBatch != null ? inBatch : keys.find(key.id());
     }
 
-    private Request decode(byte[] encoded) {
+    private RequestType typeOf(byte[] encoded) {
+        try {
+            return CommandCodec.typeIn(service, encoded);
+        } catch (BufferUnderflowException e) {
+            throw undecodable(Frame.malformed());
+        } catch (RuntimeException e) {
+            throw undecodable(e);
+        }
+    }
+
+    /** Decoding runs the command's constructor, which may never return either. */
+    private Request decode(HandlerRun run, byte[] encoded) {
         try {
             new CommandCodec(service).checkNew(encoded);
-            Command<?> decoded = service.type().commands().decode(encoded);
+            Command<?> decoded = run.call(() -> service.type().commands().decode(encoded));
             Command<?> command = Keyed.withoutKey(decoded);
             RequestType type = service.declarations().request(command.getClass());
             return new Request(type, command, Keyed.keyOf(decoded), type.requiredVersion(command));
         } catch (Throwable thrown) {
-            throw undecodable(thrown);
+            throw undecodable(run.causeOf(thrown));
         }
     }
 
@@ -125,16 +140,16 @@ final class CommandEvaluator<W> {
 
     private byte[] changesOf(HandlerRun run, Request request) throws Exception {
         try {
-            return store.evaluate(run, state -> {
+            return store.evaluate(run, run.abandonable(state -> {
                 Object value = stats.apply(request.type)
                         .time(() -> handlers.ofCommand(request.type).handle(state, request.command, run));
                 Outcome result = new Outcome.Result(request.type.name(), value, null);
                 run.setOutcome(encode(run, result, request.type.result().isImmutable()));
-            });
+            }));
         } catch (RuntimeException e) {
             Outcome declared = service.declarations().failureOf(e).orElseThrow(() -> e);
             run.undo();
-            run.setOutcome(encode(run, declared, /* isKnownToDecode= */ false));
+            run.setOutcome(run.call(() -> encode(run, declared, /* isKnownToDecode= */ false)));
             run.checkLimits(0);
             return NO_CHANGES;
         }
@@ -155,12 +170,15 @@ final class CommandEvaluator<W> {
         if (cause instanceof CommandRejectedException rejected && !isFault) {
             return rejection(run, request, rejected);
         }
+        return fault(batch, run, request.type, cause, run.hasExceededLimit());
+    }
+
+    private Effect fault(TransactionBatch batch, HandlerRun run, RequestType type, Throwable cause, boolean isLimit) {
         // The HTTP servers of release 0.6 recognize a failure by this sentence.
-        String summary = "The " + request.type + " of " + service + " failed, and changed nothing.";
-        String reason =
-                run.hasExceededLimit() ? cause.getMessage() : "Cause: " + Causes.describe(cause, request.type.type());
+        String summary = "The " + type + " of " + service + " failed, and changed nothing.";
+        String reason = isLimit ? cause.getMessage() : "Cause: " + Causes.describe(cause, type.type());
         batch.leader.logError(summary, cause);
-        return run.toRejection(request.type.name(), Effect.Ending.FAILED, summary + " " + reason);
+        return run.toRejection(type.name(), Effect.Ending.FAILED, summary + " " + reason);
     }
 
     private static Effect rejection(HandlerRun run, Request request, CommandRejectedException rejected) {

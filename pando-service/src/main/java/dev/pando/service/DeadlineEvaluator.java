@@ -2,10 +2,12 @@ package dev.pando.service;
 
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
+import dev.pando.internal.service.AbandonableRun.Handler;
 import dev.pando.service.Deadlines.Due;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.store.EffectStore;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,17 @@ final class DeadlineEvaluator<W, V> {
     /** Limits the rate of a handler that leaves its deadline due, while there are no commands. */
     private static final long MIN_INTERVAL_MS = 20;
 
+    /** How many computed deadlines may share one time before {@link #MIN_INTERVAL_MS} applies to them. */
+    private static final int MAX_RUNS_AT_ONE_TIME = 50_000;
+
+    /** How long overdue deadlines wait for further commands, while those are owed time. */
+    private static final long MAX_REST_MS = 50;
+
+    private static final int MAX_RUNS_PER_BATCH = 1_024;
+    private static final long MAX_BYTES_PER_BATCH = 4 << 20;
+    private static final String HANDLER = "deadline";
+    private static final Handler LOOKUP = Handler.named("search for the next deadline");
+
     /** Batches are scheduled in replicated time, so the leader notices a change of its clock only after this time. */
     private static final long MAX_DATE_WAIT_MS = 60_000;
 
@@ -29,6 +42,11 @@ final class DeadlineEvaluator<W, V> {
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
 
+    private final DeadlineShare share = new DeadlineShare();
+
+    private int runsInBatch;
+    private long bytesInBatch;
+
     /** Valid unless {@link #isStale}. */
     private Due next = Due.NEVER;
 
@@ -36,6 +54,11 @@ final class DeadlineEvaluator<W, V> {
 
     /** The deadline for which the handler last ran. */
     private Due handled = Due.NEVER;
+
+    /** How often in a row the handler has run for the time of {@link #handled}. */
+    private long runsAtOneTime;
+
+    private boolean hasHandlerChangedState;
 
     /** The last row that has failed, after which the search continues until the retry; null if none has. */
     private byte @Nullable [] failedRow;
@@ -63,30 +86,85 @@ final class DeadlineEvaluator<W, V> {
         backoffMs = 0;
     }
 
-    void handleIfDue(TransactionBatch batch) {
+    void beginBatch(TransactionBatch batch) {
+        stateChanged();
+        runsInBatch = 0;
+        bytesInBatch = 0;
+        runTurn(batch);
+    }
+
+    /** Gives the deadlines their turn before a command. */
+    void beforeCommand(TransactionBatch batch) {
+        if (deadlines != null) {
+            runTurn(batch);
+            share.commandStarts(batch.leader.nanoTime());
+        }
+    }
+
+    private void runTurn(TransactionBatch batch) {
         if (deadlines == null) {
             return;
         }
-        long dueMs = findNext(deadlines, batch);
-        if (dueMs > batch.leader.basis().timeMs()) {
-            return;
+        share.beginTurn(batch.leader.nanoTime(), batch.leader.hasCommands());
+        boolean isFirst = true;
+        while (share.mayRun() && runsInBatch < MAX_RUNS_PER_BATCH && bytesInBatch < MAX_BYTES_PER_BATCH) {
+            long dueMs = findNext(deadlines, batch);
+            if (dueMs > batch.leader.basis().timeMs() || (!isFirst && !hasMovedOn())) {
+                return;
+            }
+            handleNext(deadlines, batch);
+            share.charge(batch.leader.nanoTime());
+            isFirst = false;
         }
+    }
+
+    private void handleNext(Deadlines<W, V> code, TransactionBatch batch) {
         HandlerRun run = batch.startRun(timeoutNanos, 0);
-        long nowMs = deadlines.areDates() ? Math.max(next.timeMs(), run.dateMs()) : run.timeMs();
-        handled = next;
+        long nowMs = code.areDates() ? Math.max(next.timeMs(), run.dateMs()) : run.timeMs();
+        Due due = next;
+        runsAtOneTime = due.timeMs() == handled.timeMs() ? runsAtOneTime + 1 : 1;
+        runsInBatch++;
+        handled = due;
+        hasHandlerChangedState = false;
+        failIfAbandoned(batch, run, due.row());
         byte[] changes;
         try {
-            changes = store.evaluate(run, state -> deadlines.handle(state, handled, nowMs, run));
+            run.admit(new Handler(HANDLER, due.row() == null ? null : ByteBuffer.wrap(due.row())));
+            changes = store.evaluate(run, run.abandonable(state -> code.handle(state, due, nowMs, run)));
         } catch (Throwable thrown) {
-            failed(batch, run, thrown, handled.row());
+            failed(batch, run, run.causeOf(thrown), due.row());
             return;
         }
         succeeded(batch);
         Effect effect = run.toEffect(Effect.DEADLINE, null, changes);
         if (!effect.changesNothing()) {
-            batch.leader.addEffect(batch.link(effect));
+            byte[] encoded = batch.link(effect);
+            batch.leader.addEffect(encoded);
+            bytesInBatch += encoded.length;
+            hasHandlerChangedState = true;
             stateChanged();
         }
+    }
+
+    private void failIfAbandoned(TransactionBatch batch, HandlerRun run, byte @Nullable [] row) {
+        batch.onAbandoned = () -> {
+            share.charge(batch.leader.nanoTime());
+            failed(batch, run, run.timedOut(), row);
+            return null;
+        };
+    }
+
+    /**
+     * Returns whether the next deadline is another one than the last. Computed deadlines have only their time, so a
+     * handler that has changed something is taken to have removed one of several, up to a limit.
+     */
+    private boolean hasMovedOn() {
+        if (next.timeMs() > handled.timeMs()) {
+            return true;
+        }
+        return next.row() == null
+                ? hasHandlerChangedState && next.timeMs() == handled.timeMs() && runsAtOneTime < MAX_RUNS_AT_ONE_TIME
+                : Arrays.compareUnsigned(next.row(), handled.row()) > 0;
     }
 
     /** Returns when the next batch is due for a deadline. */
@@ -94,9 +172,12 @@ final class DeadlineEvaluator<W, V> {
         if (deadlines == null) {
             return StateMachine.NO_DEADLINE;
         }
+        share.commandEnds(batch.leader.nanoTime());
         long dueMs = findNext(deadlines, batch);
-        boolean hasMovedOn = next.timeMs() > handled.timeMs() || Arrays.compareUnsigned(next.row(), handled.row()) > 0;
-        return Math.max(dueMs, batch.leader.basis().timeMs() + (hasMovedOn ? 0 : MIN_INTERVAL_MS));
+        // After slow deadlines, the callers of this batch get time to submit their next commands.
+        long restMs = batch.leader.hasCommands() ? Math.min(share.debtMs(), MAX_REST_MS) : 0;
+        long spentMs = restMs == 0 ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(batch.elapsedNanos()));
+        return Math.max(dueMs, batch.leader.basis().timeMs() + (hasMovedOn() ? spentMs + restMs : MIN_INTERVAL_MS));
     }
 
     /** Returns the replicated time of the next deadline or retry. Later rows precede a retry, so that none starves. */
@@ -123,10 +204,13 @@ final class DeadlineEvaluator<W, V> {
             return replicatedTimeOfNext(code, batch);
         }
         HandlerRun run = batch.startRun(timeoutNanos, 0);
+        byte[] afterRow = failedRow;
+        failIfAbandoned(batch, run, null);
         try {
-            next = store.inspect(run, state -> code.next(state, failedRow));
+            run.admit(LOOKUP);
+            next = store.inspect(run, state -> code.next(state, afterRow));
         } catch (Throwable thrown) {
-            failed(batch, run, thrown, null);
+            failed(batch, run, run.causeOf(thrown), null);
             return retryAtMs;
         }
         isStale = false;
@@ -154,7 +238,7 @@ final class DeadlineEvaluator<W, V> {
     }
 
     /** @param row null if the failure does not belong to one row */
-    private void failed(TransactionBatch batch, HandlerRun run, Throwable thrown, byte @Nullable [] row) {
+    private void failed(TransactionBatch batch, HandlerRun run, Throwable cause, byte @Nullable [] row) {
         if (failedRow == null || row == null) {
             startBackoff(batch, run);
         }
@@ -162,7 +246,7 @@ final class DeadlineEvaluator<W, V> {
         stateChanged();
         String summary = "A deadline of " + service + " failed, and changed nothing. Commands continue, and the leader"
                 + " retries the deadline. Correct the data or the deadline's code.";
-        batch.leader.reportFailure(Failure.Kind.DEADLINE, summary, run.causeOf(thrown));
+        batch.leader.reportFailure(Failure.Kind.DEADLINE, summary, cause);
     }
 
     private void startBackoff(TransactionBatch batch, HandlerRun run) {

@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import dev.pando.CommandContext;
 import dev.pando.StateMachine;
+import dev.pando.internal.service.AbandonableRun;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ interface Deadlines<W, V> {
             implements Deadlines<W, V> {
         @Override
         public Due next(V state, byte @Nullable [] afterRow) throws Exception {
-            return new Due(Objects.requireNonNullElse(nextMs.run(state), StateMachine.NO_DEADLINE), null);
+            Long timeMs = AbandonableRun.current().call(() -> nextMs.run(state));
+            return new Due(Objects.requireNonNullElse(timeMs, StateMachine.NO_DEADLINE), null);
         }
 
         @Override

@@ -19,11 +19,11 @@ record DueRows<W, V, K, T>(Table<K, T> table, Handlers.VoidContextHandler<W, Map
     /** Decodes only the instant, so that a row of a later release fails alone. */
     @Override
     public Due next(V state, byte @Nullable [] afterRow) {
-        TableReader transaction = (TableReader) state;
+        DueReader transaction = (DueReader) state;
         transaction.open(table);
         byte[] start = table.keys().start();
         byte[] from = afterRow == null ? start : KeyCodec.endOf(afterRow);
-        Iterator<Row> rows = transaction.rows().scan(from, KeyCodec.endOf(start), /* isDescending= */ false);
+        Iterator<Row> rows = transaction.scanDue(from, KeyCodec.endOf(start));
         if (!rows.hasNext()) {
             return Due.NEVER;
         }

@@ -223,8 +223,10 @@ public final class Handlers<W, V> {
     }
 
     /**
-     * Sets how long the handler of a transactional service's command or deadline may run. Default: 10 s. After that,
-     * its thread is interrupted, each use of the store throws, and its command fails. Migrations have no timeout.
+     * Sets how long the handler of a transactional service's command, deadline or waiting query may run. Default: 10 s.
+     * After that, its thread is interrupted, each use of the store throws, and its call fails. A handler that does not
+     * return then is abandoned, and may overlap later ones. Other queries run for as long as their callers wait, and
+     * migrations have no timeout.
      *
      * @throws IllegalStateException unless the service is {@linkplain Service#transactional transactional}
      * @since 0.6

@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.tools.Overview;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
@@ -14,6 +15,7 @@ final class RequestStats {
     private static final int MAX_FAILURE_CHARS = 1_000;
 
     private final RequestType type;
+    private final AbandonableRun.Handler handler;
 
     /** How an encoded outcome starts, unless it is a declared error. */
     private final byte[] resultStart;
@@ -28,14 +30,19 @@ final class RequestStats {
 
     RequestStats(RequestType type) {
         this.type = type;
+        this.handler = AbandonableRun.Handler.named(type.toString());
         this.resultStart = ("{\"type\":\"" + type.name() + "\"").getBytes(US_ASCII);
     }
 
+    AbandonableRun.Handler handler() {
+        return handler;
+    }
+
     /** Runs the handler, and adds its time. */
-    <T extends @Nullable Object> T time(Callable<T> handler) throws Exception {
+    <T extends @Nullable Object> T time(Callable<T> code) throws Exception {
         long startNanos = System.nanoTime();
         try {
-            return handler.call();
+            return code.call();
         } finally {
             handlerRuns.increment();
             handlerNanos.add(System.nanoTime() - startNanos);

@@ -3,6 +3,7 @@ package dev.pando.service;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.StoreMetrics;
 import dev.pando.Usage;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
@@ -10,10 +11,10 @@ import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.tables.Changes;
+import dev.pando.service.tables.EmptyRange;
 import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.RowStore;
-import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.Tree;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +40,9 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     /** How much larger those changes make the tables. */
     private long growthBytes;
 
+    /** The rows of deadlines that those changes have removed. */
+    private EmptyRange handledDeadlines = new EmptyRange();
+
     TableStore(Map<String, TableCodec<?, ?>> codecs, RowStore applied) {
         this.catalog = new TableReader.Catalog(codecs, ConcurrentHashMap.newKeySet());
         this.applied = applied;
@@ -48,12 +52,10 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     public byte[] evaluate(Attempt attempt, Update<Transaction> handler) throws Exception {
         TableWriter finished = applied.inspect(rows -> {
             TableWriter transaction = new TableWriter(catalog, new Overlay(rows, evaluated), attempt);
-            try {
+            return run(transaction, same -> {
                 handler.run(transaction);
-            } finally {
-                transaction.end();
-            }
-            return transaction;
+                return transaction;
+            });
         });
         List<Row> changes = finished.changes();
         byte[] encoded = Changes.encode(changes);
@@ -64,6 +66,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
         Tree more = evaluated;
         for (Row change : changes) {
             more = more.put(change.key(), change.value());
+            handledDeadlines.onWrite(change.key());
         }
         evaluated = more;
         growthBytes += finished.growthBytes();
@@ -72,22 +75,20 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
 
     @Override
     public <T> T inspect(Attempt attempt, Lookup<ReadTransaction, T> lookup) throws Exception {
-        return applied.inspect(rows -> read(new Overlay(rows, evaluated), () -> attempt.checkLimits(0), lookup));
+        Runnable limits = () -> attempt.checkLimits(0);
+        return applied.inspect(
+                rows -> run(new DueReader(catalog, new Overlay(rows, evaluated), limits, handledDeadlines), lookup));
     }
 
-    private <T> T read(Rows rows, Runnable limits, Lookup<ReadTransaction, T> lookup) throws Exception {
-        TableReader transaction = new TableReader(catalog, rows, limits);
-        try {
-            return lookup.run(transaction);
-        } finally {
-            transaction.end();
-        }
+    private static <T> T run(TableReader transaction, Lookup<ReadTransaction, T> code) throws Exception {
+        return AbandonableRun.current().withCleanup(() -> code.run(transaction), transaction::end);
     }
 
     @Override
     public void rollBack() {
         evaluated = Tree.EMPTY;
         growthBytes = 0;
+        handledDeadlines = new EmptyRange();
         applied.requireIntact();
     }
 
@@ -113,7 +114,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
 
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<ReadTransaction, T> query) {
-        return applied.beginRead(rows -> read(rows, TableStore::checkInterrupt, query));
+        return applied.beginRead(rows -> run(new TableReader(catalog, rows, limitsOfQuery()), query));
     }
 
     @Override
@@ -124,6 +125,14 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     @Override
     public ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
         return applied.beginRead(rows -> new TableBrowser(catalog.codecs()).browse(request, rows));
+    }
+
+    private static Runnable limitsOfQuery() {
+        AbandonableRun thread = AbandonableRun.current();
+        return () -> {
+            thread.requireNotRevoked();
+            checkInterrupt();
+        };
     }
 
     private static void checkInterrupt() {

@@ -8,6 +8,8 @@ import dev.pando.service.keys.UsedKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What the handlers of one batch share on the leader. Used on the state machine thread. */
 final class TransactionBatch {
@@ -19,12 +21,21 @@ final class TransactionBatch {
     /** The request keys that this batch has used, which the store does not have yet. */
     final Map<UUID, UsedKey> newKeys = new HashMap<>();
 
+    /** Fails the run that began last, if it is abandoned. Returns the effect of its command, or null for a deadline. */
+    Supplier<@Nullable Effect> onAbandoned = () -> null;
+
     private final EffectChain chain;
+    private final long startNanos;
 
     TransactionBatch(Evaluation leader, int version, long lastEffectId) {
         this.leader = leader;
         this.version = version;
+        this.startNanos = leader.nanoTime();
         this.chain = new EffectChain(lastEffectId);
+    }
+
+    long elapsedNanos() {
+        return leader.nanoTime() - startNanos;
     }
 
     HandlerRun startRun(long timeoutNanos, long session) {

@@ -10,6 +10,7 @@ import dev.pando.FileStateMachine;
 import dev.pando.Status.Failure;
 import dev.pando.StoreMetrics;
 import dev.pando.Usage;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.effects.Effect;
@@ -47,6 +48,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     private final Service service;
     private final EffectStore<W, V> store;
     private final int declaredVersion;
+    private final long timeoutNanos;
     private final StoredKeys keys;
     private final EffectChain applied;
     private final CommandEvaluator<W> commands;
@@ -73,6 +75,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         this.service = handlers.service();
         this.store = store;
         this.declaredVersion = declaredVersion;
+        this.timeoutNanos = timeoutNanos;
         this.keys = new StoredKeys(store.records());
         this.applied = new EffectChain(lastEffect == null ? 0 : Codec.longs().decode(lastEffect));
         this.commands = new CommandEvaluator<>(handlers, store, keys, timeoutNanos, this::statsOf);
@@ -97,8 +100,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
             migrate(next);
             return false;
         }
-        deadlines.stateChanged();
-        deadlines.handleIfDue(next);
+        deadlines.beginBatch(next);
         return true;
     }
 
@@ -131,7 +133,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     @Override
     public byte[] evaluate(byte[] command, long session) {
         TransactionBatch current = Objects.requireNonNull(batch);
-        deadlines.handleIfDue(current);
+        deadlines.beforeCommand(current);
         Effect effect = commands.evaluate(current, command, session);
         if (!effect.changesNothing()) {
             deadlines.stateChanged();
@@ -140,10 +142,21 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
+    public byte @Nullable [] onAbandoned() {
+        TransactionBatch current = Objects.requireNonNull(batch);
+        Effect failure = current.onAbandoned.get();
+        return failure == null ? null : current.link(failure);
+    }
+
+    @Override
+    public long timeoutNanos() {
+        return timeoutNanos;
+    }
+
+    @Override
     public long end() {
-        TransactionBatch ended = Objects.requireNonNull(batch);
+        long dueMs = isMigrating ? 0 : deadlines.nextBatchMs(Objects.requireNonNull(batch));
         batch = null;
-        long dueMs = isMigrating ? 0 : deadlines.nextBatchMs(ended);
         store.rollBack();
         return dueMs;
     }
@@ -246,12 +259,19 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         if (query instanceof QueryCodec.OfTool tool) {
             return beginBuiltIn(tool, store);
         }
-        return store.beginRead(state -> run(query, state));
+        RequestStats stats = statsOf(service.declarations().request(query.getClass()));
+        return store.beginRead(state -> {
+            AbandonableRun thread = AbandonableRun.current();
+            thread.admit(stats.handler());
+            return thread.call(() -> run(query, state));
+        });
     }
 
     @Override
     EncodedOutcome readNow(Query<?> query) {
-        return Objects.requireNonNull(ConcurrentQueryable.super.read(query));
+        ConcurrentQueryable.Read<EncodedOutcome> read = beginRead(query);
+        return AbandonableRun.current()
+                .withCleanup(() -> Unchecked.call(() -> Objects.requireNonNull(read.run())), read::close);
     }
 
     @Override

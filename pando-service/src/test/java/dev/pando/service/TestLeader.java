@@ -22,6 +22,8 @@ final class TestLeader implements Evaluation, CommandContext {
     long timeMs;
     long dateMs = 7;
     int agreedVersion;
+    long nanos;
+    boolean hasCommands;
     boolean isCancelled;
 
     @Override
@@ -52,6 +54,16 @@ final class TestLeader implements Evaluation, CommandContext {
     @Override
     public void wake(String key) {
         woken.add(key);
+    }
+
+    @Override
+    public long nanoTime() {
+        return nanos;
+    }
+
+    @Override
+    public boolean hasCommands() {
+        return hasCommands;
     }
 
     @Override

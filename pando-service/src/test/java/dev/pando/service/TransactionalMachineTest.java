@@ -287,14 +287,11 @@ final class TransactionalMachineTest {
     }
 
     @Test
-    void overdueInstantsWaitOnlyWhileTheHandlerLeavesTheSameOneDue() {
-        useInstants(-1, 1_000_000, 1_000_000, 2_000_000);
-        List<Long> waits = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            run();
-            waits.add(dueMs);
-        }
-        assertThat(waits).containsExactly(0L, 20L, 0L);
+    void overdueInstantsShareABatchEvenIfTheyAreEqual() {
+        List<Instant> times = useInstants(-1, 1_000_000, 1_000_000, 2_000_000);
+        run();
+        assertThat(times).hasSize(4);
+        assertThat(dueMs).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.pando.sqlite;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
 import dev.pando.sqlite.internal.jdbc.Connections;
@@ -87,14 +88,13 @@ final class EvaluationBatch {
         T result;
         recorder = recording;
         try {
-            result = work.run(recording, connections);
+            result =
+                    AbandonableRun.current().withCleanup(() -> work.run(recording, connections), () -> recorder = null);
         } catch (Exception e) {
             if (!connections.hasFailed() && engine.isInTransaction()) {
                 undoHandler();
             }
             throw e;
-        } finally {
-            recorder = null;
         }
         endHandler();
         return result;

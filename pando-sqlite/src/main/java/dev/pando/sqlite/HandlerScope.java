@@ -1,5 +1,6 @@
 package dev.pando.sqlite;
 
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.store.EffectStore;
 import dev.pando.sqlite.internal.jdbc.Connections;
 import java.sql.Connection;
@@ -24,10 +25,9 @@ final class HandlerScope {
         Connections outer = CURRENT.get();
         CURRENT.set(connections);
         try {
-            return handler.run(connections.openFirst());
+            return AbandonableRun.current().withCleanup(() -> handler.run(connections.openFirst()), connections::end);
         } finally {
             CURRENT.set(outer);
-            connections.end();
         }
     }
 }

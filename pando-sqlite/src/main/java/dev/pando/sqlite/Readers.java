@@ -2,6 +2,7 @@ package dev.pando.sqlite;
 
 import dev.pando.Cancellation;
 import dev.pando.ConcurrentQueryable;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.QueryThreads;
 import dev.pando.service.Store;
 import dev.pando.service.store.Browse;
@@ -144,15 +145,17 @@ final class Readers {
         @Override
         public T run() throws Exception {
             Reader reader = free.takeFirst();
-            try {
-                reader.pin(); // if an earlier query's I/O error has ended the transaction, this one sees a later commit
-                setBorrowed(reader);
-                Cancellation.current().onCancel(this::interrupt);
-                return work.run(reader);
-            } finally {
+            return AbandonableRun.current().withCleanup(() -> runOn(reader), () -> {
                 setBorrowed(null);
                 free.addFirst(reader);
-            }
+            });
+        }
+
+        private T runOn(Reader reader) throws Exception {
+            reader.pin(); // if an earlier query's I/O error has ended the transaction, this one sees a later commit
+            setBorrowed(reader);
+            Cancellation.current().onCancel(this::interrupt);
+            return work.run(reader);
         }
 
         private synchronized void setBorrowed(@Nullable Reader reader) {

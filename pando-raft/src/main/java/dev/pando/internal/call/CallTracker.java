@@ -1,6 +1,7 @@
 package dev.pando.internal.call;
 
 import dev.pando.internal.Failures;
+import dev.pando.internal.loop.TaskAbandoned;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -99,12 +100,18 @@ public final class CallTracker {
     public <T extends @Nullable Object, E extends Exception> T call(
             @Nullable String name, MachineCall kind, Code<T, E> code) throws E {
         enter(name, kind);
+        boolean isAbandoned = false;
         try {
             return code.run();
+        } catch (TaskAbandoned abandoned) {
+            isAbandoned = true; // another thread has ended this call, and may be in a later one
+            throw abandoned;
         } catch (Throwable thrown) {
             throw Failures.rethrowContained(thrown);
         } finally {
-            exit();
+            if (!isAbandoned) {
+                exit();
+            }
         }
     }
 

@@ -59,9 +59,14 @@ public final class QueryCancellation implements Cancellation {
             return query.run();
         } finally {
             CURRENT.set(null);
-            synchronized (endLock) {
-                hasEnded = true;
-            }
+            end();
+        }
+    }
+
+    /** Stops the actions, because the query has returned or was abandoned. */
+    public void end() {
+        synchronized (endLock) {
+            hasEnded = true;
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.pando.internal.loop;
 
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks one at a time, in submission order. State that only one loop's tasks touch needs no locks. Any thread may
@@ -80,6 +82,23 @@ public interface EventLoop extends Executor {
 
     /** Declares that the loop runs application code. A loop with a thread then reports stalls. Call it at most once. */
     default void runsApplicationCode(ApplicationLoop description) {}
+
+    /** Returns a probe of the thread that is running a task now; null if there is none, or if it cannot be replaced. */
+    default @Nullable ThreadProbe probeThread() {
+        return null;
+    }
+
+    /**
+     * Continues on another thread, without the task that is running. The old thread ends when that task does.
+     *
+     * @param claim called once the loop is able to continue. If it returns true, the running task must from then on
+     *     leave the loop's state alone, and end by throwing {@link TaskAbandoned}
+     * @param first runs before all other tasks, in the place of the abandoned one
+     * @return false if the thread was not replaced
+     */
+    default boolean replaceThread(BooleanSupplier claim, Runnable first) {
+        return false;
+    }
 
     /** Returns monotonic time; only differences are meaningful. */
     long nanoTime();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -285,6 +286,45 @@ public final class LoopPool implements AutoCloseable {
             arrived(thread);
         }
         return !waiting.isEmpty();
+    }
+
+    /** See {@link EventLoop#probeThread}. */
+    @Nullable ThreadProbe probeThreadOf(PooledLoop loop) {
+        PoolThread running;
+        lock.lock();
+        try {
+            running = threadOf(loop);
+        } finally {
+            lock.unlock();
+        }
+        return running == null ? null : new JvmThreadProbe(running.thread());
+    }
+
+    /** Removes the thread of a loop's turn from the pool, if the claim succeeds: see {@link EventLoop#replaceThread}. */
+    boolean releaseThreadOf(PooledLoop loop, BooleanSupplier claim) {
+        lock.lock();
+        try {
+            PoolThread running = threadOf(loop);
+            if (running == null) {
+                return false;
+            }
+            boolean isClaimed = claim.getAsBoolean();
+            if (isClaimed) {
+                threads.remove(running);
+                stuckThreads -= running.isStuck ? 1 : 0;
+                running.leavePool();
+            }
+            return isClaimed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private @Nullable PoolThread threadOf(PooledLoop loop) {
+        return threads.stream()
+                .filter(thread -> thread.loop == loop)
+                .findFirst()
+                .orElse(null);
     }
 
     private void arrived(PoolThread thread) {

@@ -24,11 +24,14 @@ final class PoolThread implements Runnable {
 
     long turnStartNanos;
 
-    /** The loop of the current turn. Changed only by this thread, under the pool's lock. */
+    /** The loop of the current turn. Changed only under the pool's lock. */
     volatile @Nullable PooledLoop loop;
 
     private final TaskTracker tasks = new TaskTracker();
     private boolean isWatched;
+
+    /** Set before the first turn. */
+    private volatile @Nullable Thread thread;
 
     PoolThread(LoopPool pool, Condition wake) {
         this.pool = pool;
@@ -59,17 +62,32 @@ final class PoolThread implements Runnable {
     @Override
     public void run() {
         CURRENT.set(this);
+        thread = Thread.currentThread();
         try {
             boolean hasMore = false;
             while (pool.awaitTurn(this, hasMore)) {
                 hasMore = runTurn();
             }
+        } catch (TaskAbandoned abandoned) {
+            // The pool has already continued without this thread.
         } finally {
             CURRENT.remove();
             if (isWatched) {
                 StallWatchdog.SHARED.unwatch(tasks);
             }
         }
+    }
+
+    /** Called during a turn. */
+    Thread thread() {
+        return Objects.requireNonNull(thread);
+    }
+
+    /** Called by another thread, which has abandoned this one's task. */
+    void leavePool() {
+        loop = null;
+        StallWatchdog.SHARED.unwatch(tasks);
+        thread().setName(thread().getName() + "-abandoned");
     }
 
     private boolean runTurn() {

@@ -5,6 +5,7 @@ import dev.pando.internal.loop.TimerQueue.ScheduledTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,9 @@ final class PooledLoop implements EventLoop {
 
     /** The thread of the current turn. Not volatile, because a thread only asks whether it is that thread. */
     private @Nullable Thread runner;
+
+    /** The bytes of the tasks that have begun in the current turn. Accessed only in a turn. */
+    private long releasedBytes;
 
     /** When the loop last joined the pool's queue. Guarded by the pool's lock. */
     long queuedNanos;
@@ -233,7 +237,6 @@ final class PooledLoop implements EventLoop {
             takeBatch();
         }
         runner = Thread.currentThread();
-        long releasedBytes = 0;
         for (Task task = batch; task != null && !closed; task = batch) {
             batch = task.next;
             task.next = null; // a dead task in the old generation would otherwise keep its successors alive
@@ -247,7 +250,7 @@ final class PooledLoop implements EventLoop {
             run(afterTasks, tracker);
         }
         runner = null;
-        return endTurn(releasedBytes);
+        return endTurn();
     }
 
     /** Takes all runnable tasks, due timers first. */
@@ -268,7 +271,7 @@ final class PooledLoop implements EventLoop {
         }
     }
 
-    private boolean endTurn(long releasedBytes) {
+    private boolean endTurn() {
         List<Runnable> listeners;
         boolean hasMore;
         lock.lock();
@@ -278,6 +281,7 @@ final class PooledLoop implements EventLoop {
                 return false;
             }
             listeners = release(releasedBytes);
+            releasedBytes = 0;
             hasMore = batch != null || head != null || timers.hasDue(this);
             isActive = hasMore;
             if (!hasMore) {
@@ -298,12 +302,30 @@ final class PooledLoop implements EventLoop {
         }
         try {
             task.run();
+        } catch (TaskAbandoned abandoned) {
+            throw abandoned;
         } catch (Throwable failure) {
             Failures.report(failure, onFailure);
         }
         if (tracker != null) {
             tracker.end();
         }
+    }
+
+    @Override
+    public @Nullable ThreadProbe probeThread() {
+        return pool.probeThreadOf(this);
+    }
+
+    @Override
+    public boolean replaceThread(BooleanSupplier claim, Runnable first) {
+        boolean isReleased = pool.releaseThreadOf(this, claim);
+        if (isReleased) {
+            runner = null;
+            batch = new Task(first, 0, batch);
+            pool.submit(this); // the loop is still active, so no other thread has passed it to the pool
+        }
+        return isReleased;
     }
 
     boolean hasQueuedTasks() {

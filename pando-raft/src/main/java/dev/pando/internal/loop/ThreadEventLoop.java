@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,8 @@ public final class ThreadEventLoop implements EventLoop {
     private static final ThreadLocal<@Nullable ThreadEventLoop> CURRENT = new ThreadLocal<>();
 
     private final Consumer<Throwable> onFailure;
-    private final Thread thread;
+    private final String name;
+    private final ThreadFactory threads;
     private final TaskTracker tasks = new TaskTracker();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition wake = lock.newCondition();
@@ -42,6 +44,9 @@ public final class ThreadEventLoop implements EventLoop {
     private long admittedBytes;
     private int blockedCallers;
     private boolean closed;
+
+    /** The loop's own thread. Changed only under the lock. */
+    private volatile Thread thread;
 
     /** Whether {@link #admittedBytes} has reached the limit. Changed only under the lock. */
     private volatile boolean isFull;
@@ -70,6 +75,8 @@ public final class ThreadEventLoop implements EventLoop {
     /** @param onFailure receives any exception that a task throws; the loop keeps running until it is closed */
     public ThreadEventLoop(String name, ThreadFactory threads, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
+        this.name = name;
+        this.threads = threads;
         this.thread = threads.newThread(this::run);
         thread.setName(name);
         thread.start();
@@ -268,10 +275,77 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
+    @Override
+    public @Nullable ThreadProbe probeThread() {
+        Thread own = thread;
+        return own.equals(tasks.runner()) ? new JvmThreadProbe(own) : null;
+    }
+
+    @Override
+    public boolean replaceThread(BooleanSupplier claim, Runnable first) {
+        lock.lock();
+        try {
+            Thread abandoned = thread;
+            if (closed || runner != abandoned) {
+                return false;
+            }
+            Thread successor = tryStartSuccessor();
+            if (successor == null) {
+                return false;
+            }
+            boolean isClaimed = claim.getAsBoolean();
+            if (isClaimed) {
+                batch.addFirst(first);
+                thread = successor;
+                runner = successor;
+                abandoned.setName(name + "-abandoned");
+            }
+            return isClaimed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Starts a thread that waits for the lock, and ends unless it has then become the loop's thread. */
+    private @Nullable Thread tryStartSuccessor() {
+        try {
+            Thread successor = threads.newThread(this::runAsSuccessor);
+            successor.setName(name);
+            successor.start();
+            return successor;
+        } catch (RuntimeException | Error e) {
+            return null; // the process has no thread to spare, and the caller retries
+        }
+    }
+
+    private void runAsSuccessor() {
+        boolean isOwnThread;
+        lock.lock();
+        try {
+            isOwnThread = Thread.currentThread() == thread;
+        } finally {
+            lock.unlock();
+        }
+        if (isOwnThread) {
+            run(/* hasBatch= */ true);
+        }
+    }
+
     private void run() {
+        run(/* hasBatch= */ false);
+    }
+
+    private void run(boolean hasBatch) {
         CURRENT.set(this);
-        while (awaitTasks()) {
-            runBatch();
+        try {
+            if (hasBatch) {
+                runBatch();
+            }
+            while (awaitTasks()) {
+                runBatch();
+            }
+        } catch (TaskAbandoned abandoned) {
+            return; // a successor runs the loop
         }
         StallWatchdog.SHARED.unwatch(tasks);
     }
@@ -321,6 +395,8 @@ public final class ThreadEventLoop implements EventLoop {
         tasks.begin();
         try {
             task.run();
+        } catch (TaskAbandoned abandoned) {
+            throw abandoned;
         } catch (Throwable failure) {
             Failures.report(failure, onFailure);
         }

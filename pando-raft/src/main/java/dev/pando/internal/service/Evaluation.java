@@ -25,7 +25,16 @@ public interface Evaluation {
 
     RandomGenerator random();
 
-    /** Announces a call of application code, which ends the previous one. The thread is interrupted at the timeout. */
+    /** Returns monotonic time. */
+    long nanoTime();
+
+    /** Returns whether commands wait for this batch, for any state machine. */
+    boolean hasCommands();
+
+    /**
+     * Starts the thread's {@linkplain AbandonableRun#current current run}, and ends the previous one. At the timeout,
+     * the thread is interrupted. If it does not return then, {@link Evaluator#onAbandoned} follows on another thread.
+     */
     void startCall(long timeoutNanos);
 
     /** Returns whether the current call has timed out, or the batch will not be appended. */

@@ -4,6 +4,7 @@ import dev.pando.CommandContext;
 import dev.pando.NotDoneException;
 import dev.pando.internal.format.MachineKinds;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine whose commands only the leader runs. The leader <i>evaluates</i> a batch of commands, undoes them,
@@ -17,7 +18,7 @@ public interface Evaluator<R> {
     String KIND = MachineKinds.TRANSACTIONAL;
 
     /**
-     * Begins a batch, and evaluates any migration or deadline that is due.
+     * Begins a batch, and evaluates any migration or deadlines that are due.
      *
      * @return whether commands may follow in this batch
      */
@@ -29,6 +30,21 @@ public interface Evaluator<R> {
      * @throws NotDoneException if the command cannot be run, because it does not decode or needs a later version
      */
     byte[] evaluate(byte[] command, long session);
+
+    /**
+     * Fails the run that was abandoned in {@link #begin}, {@link #evaluate} or {@link #end}. That method never returns,
+     * and {@link #end} follows this one.
+     *
+     * @return the effect of the run's command; null if the run was a deadline's
+     */
+    default byte @Nullable [] onAbandoned() {
+        throw new IllegalStateException("The state machine has no run that can be abandoned.");
+    }
+
+    /** Returns the timeout of a handler. Called by any thread. */
+    default long timeoutNanos() {
+        return Evaluation.NO_TIMEOUT;
+    }
 
     /**
      * Undoes the batch.

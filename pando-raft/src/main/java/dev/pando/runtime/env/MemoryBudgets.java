@@ -20,6 +20,7 @@ public final class MemoryBudgets {
     private final SharedBudget waitingQueries;
     private final ResultBudget cachedResults;
     private final HeapMonitor heap;
+    private final AbandonedThreads abandonedThreads = new AbandonedThreads();
 
     public MemoryBudgets(long heapBytes) {
         this.cachedEntries = new SharedBudget(HeapLimit.CACHED_ENTRIES.bytes(heapBytes));
@@ -49,6 +50,10 @@ public final class MemoryBudgets {
 
     public ResultBudget cachedResults() {
         return cachedResults;
+    }
+
+    public AbandonedThreads abandonedThreads() {
+        return abandonedThreads;
     }
 
     public HeapMonitor heap() {

@@ -108,6 +108,12 @@ public final class ClusterHealth {
         return stuck() == null ? OK : STUCK;
     }
 
+    /** See {@link MachineHealth#prefersAnotherLeader}. The member then also reports itself as recently slow. */
+    public boolean prefersAnotherLeader() {
+        MachineHealth own = machines.find();
+        return own != null && own.prefersAnotherLeader();
+    }
+
     /** Returns whether this member is due to replace a wrong state by the leader's snapshot. */
     public boolean isRepairing() {
         MachineHealth own = machines.find();
@@ -148,7 +154,7 @@ public final class ClusterHealth {
         report.set(PeerReport.CHECKED_INDEX, withholdsProgress ? 0 : own.index());
         report.set(PeerReport.LOG_AT_LIMIT, isLogAtLimit);
         report.set(PeerReport.NO_QUORUM, !reachesQuorum);
-        report.set(PeerReport.SLOW, local.stuck().wasRecentlySlow());
+        report.set(PeerReport.SLOW, local.stuck().wasRecentlySlow() || local.prefersAnotherLeader());
         if (own.isHalted()) {
             Runs runs = local.skipTargets().runs();
             report.set(PeerReport.HALTED_INDEX, own.haltedIndex());

@@ -42,6 +42,9 @@ public interface MachineHealth {
 
     Stuck stuck();
 
+    /** Returns whether this member, as the leader, would reject a command because of an abandoned handler. */
+    boolean prefersAnotherLeader();
+
     Progress progress();
 
     /** Runs a task on the node's event loop once the progress has reached an index, unless the member stops. */

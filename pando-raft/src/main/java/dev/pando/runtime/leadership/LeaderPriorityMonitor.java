@@ -102,7 +102,7 @@ public final class LeaderPriorityMonitor {
             ticks = 0;
             node.log()
                     .info(
-                            "Transferring leadership to member {}, which has a higher priority or a state machine that this member lacks.",
+                            "Transferring leadership to member {}, which has a higher priority, or can run a state machine or a handler that this member cannot.",
                             preferred.brief());
             node.request(id -> new Event.Transfer(id, preferred), this::onOutcome);
         }
@@ -144,7 +144,7 @@ public final class LeaderPriorityMonitor {
      * if there is none.
      */
     private @Nullable MemberId preferred() {
-        int highest = !health.isHealthy() || fitness.isUnfitToLead(node.self())
+        int highest = !health.isHealthy() || health.prefersAnotherLeader() || fitness.isUnfitToLead(node.self())
                 ? -1
                 : node.config().options().priority();
         FollowerStatus best = null;

@@ -35,7 +35,12 @@ public final class OngoingFailures {
      * @param summary sentences that say what has failed and what to do
      */
     public void report(Failure.Kind kind, String summary, Throwable cause) {
-        String message = summary + " Cause: " + describe(cause);
+        report(kind, summary, describe(cause));
+    }
+
+    /** Like {@link #report(Failure.Kind, String, Throwable)}, for a cause that is no exception. */
+    public void report(Failure.Kind kind, String summary, String cause) {
+        String message = summary + " Cause: " + cause;
         Failure previous;
         synchronized (this) {
             previous = byKind.put(kind, new Failure(kind, node.self(), message));

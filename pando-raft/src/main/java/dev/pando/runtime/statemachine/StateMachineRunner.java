@@ -35,6 +35,8 @@ import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
+import dev.pando.runtime.statemachine.overdue.AbandonedRuns;
+import dev.pando.runtime.statemachine.overdue.CallTimeout;
 import dev.pando.runtime.statemachine.query.MachineReader;
 import dev.pando.runtime.statemachine.remedy.DivergenceHalts;
 import dev.pando.runtime.statemachine.remedy.SkipApplier;
@@ -94,6 +96,8 @@ public final class StateMachineRunner
     private final SkipApplier skips;
     private final StoreRepair storeRepair;
     private final BatchEvaluator evaluator;
+    private final AbandonedRuns abandoned;
+    private final CallTimeout timeout;
 
     /** Supplies the entries to apply. It is separate from the listeners' dispatcher to avoid a thread hop. */
     private final EntryDispatcher dispatcher;
@@ -132,9 +136,13 @@ public final class StateMachineRunner
         if (replayIndex > 0) {
             clients.holdUntil(new RestartBarrier(node, leader, loop));
         }
-        this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines);
+        this.abandoned = new AbandonedRuns(
+                resources.loops(), resources.environment().memory().abandonedThreads(), monitor.failures(), node.log());
+        this.timeout = new CallTimeout(resources.loops(), abandoned);
+        this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines, timeout);
         this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
-        this.reader = new MachineReader(resources, node.commitIndex(), machines, halts, indexWaiters, this::holdsReads);
+        this.reader = new MachineReader(
+                resources, node.commitIndex(), machines, halts, indexWaiters, this::holdsReads, timeout, abandoned);
         this.snapshots = new SnapshotScheduler(
                 node,
                 resources,
@@ -158,6 +166,7 @@ public final class StateMachineRunner
                 halts,
                 indexWaiters,
                 monitor.failures(),
+                timeout,
                 () -> progressed(Objects.requireNonNull(machines.state())));
         this.dispatcher = new EntryDispatcher(
                 loop,
@@ -188,7 +197,7 @@ public final class StateMachineRunner
 
     public void tick() {
         batchLimit.tick(appliedIndex(), node.appliedIndex());
-        evaluator.timeout().tick();
+        timeout.tick();
         stuck.tick();
     }
 
@@ -417,6 +426,11 @@ public final class StateMachineRunner
     }
 
     @Override
+    public boolean prefersAnotherLeader() {
+        return abandoned.prefersAnotherLeader();
+    }
+
+    @Override
     public void diverged(ResultChecksums instance, String finding) {
         divergences.halt(instance, finding);
     }
@@ -468,6 +482,9 @@ public final class StateMachineRunner
         machines.stop(reason);
         RaftException closed = Failures.closed("The member has stopped.", reason);
         reader.close(closed);
+        if (machines.all().stream().anyMatch(machine -> machine.machine() instanceof Evaluator)) {
+            timeout.memberStopped();
+        }
         loop.execute(() -> {
             feed = null;
             indexWaiters.failAll(closed);

@@ -10,6 +10,7 @@ import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
+import dev.pando.runtime.statemachine.overdue.CallTimeout;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     private final NodeMonitor events;
     private final StateMachineRunner runner;
     private final HostedMachines machines;
+    private final CallTimeout timeout;
     private final long limitNanos;
 
     private long sampledNanos;
@@ -90,7 +92,9 @@ public final class StuckMonitor implements MachineHealth.Stuck {
             MemberLoops loops,
             NodeMonitor events,
             StateMachineRunner runner,
-            HostedMachines machines) {
+            HostedMachines machines,
+            CallTimeout timeout) {
+        this.timeout = timeout;
         this.node = node;
         this.loops = loops;
         this.events = events;
@@ -128,7 +132,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         sampleCall(elapsedNanos);
         sampleProgress(elapsedNanos);
         sampleStall(elapsedNanos);
-        if (runner.evaluator().timeout().isRunning()) {
+        if (timeout.isRunning()) {
             callNanos = 0;
             waitingNanos = 0;
         }
@@ -285,6 +289,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     private void sampleLater() {
         node.loop().schedule(PAUSED_SAMPLE_INTERVAL_NANOS, () -> {
             if (isPaused && !node.isStopped()) {
+                timeout.tick();
                 tick();
                 pause();
             }

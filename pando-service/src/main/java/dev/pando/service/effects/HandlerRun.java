@@ -5,12 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.store.Attempt;
+import dev.pando.service.store.EffectStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,7 @@ public final class HandlerRun implements CommandContext, Attempt {
     private static final int MAX_BYTES_PER_CHAR = 3;
 
     private final Evaluation batch;
+    private final AbandonableRun thread;
     private final long timeoutNanos;
     private final int version;
     private final long session;
@@ -42,6 +46,25 @@ public final class HandlerRun implements CommandContext, Attempt {
         this.session = session;
         this.dateMs = batch.dateMs();
         batch.startCall(timeoutNanos);
+        this.thread = AbandonableRun.current();
+    }
+
+    /** See {@link AbandonableRun#admit}. */
+    public void admit(AbandonableRun.Handler handler) {
+        thread.admit(handler);
+    }
+
+    /** Runs the application's code, which is abandoned if it ignores its timeout. */
+    public <T extends @Nullable Object> T call(Callable<T> code) throws Exception {
+        return thread.call(code);
+    }
+
+    /** Like {@link #call}, for code that has no result. */
+    public <W> EffectStore.Update<W> abandonable(EffectStore.Update<W> code) {
+        return state -> call(() -> {
+            code.run(state);
+            return true;
+        });
     }
 
     /** Sets the JSON of the result or declared error, which counts towards the size limit. */
@@ -67,8 +90,12 @@ public final class HandlerRun implements CommandContext, Attempt {
         return new Effect(name, dateMs, null, ending, text.getBytes(UTF_8), List.of(), Effect.NOTHING);
     }
 
-    /** Returns why the run has failed. After an exceeded limit, that is the limit, whatever the code has thrown. */
+    /**
+     * Returns why the run has failed. After an exceeded limit, that is the limit, whatever the code has thrown. Does
+     * not return on an abandoned thread, so call it before anything else that handles the failure.
+     */
     public Throwable causeOf(Throwable thrown) {
+        thread.requireNotAbandoned();
         CommandRejectedException limit = findExceededLimit(0);
         return limit == null ? thrown : limit;
     }
@@ -95,17 +122,21 @@ public final class HandlerRun implements CommandContext, Attempt {
             exceededLimit = new CommandRejectedException("Its changes and result take at least " + bytes
                     + " bytes, but a log entry holds " + maxBytes + ". Work in smaller chunks, or raise"
                     + " RaftOptions.maxEntryBytes() on all members.");
-        } else if (batch.isCancelled()) {
-            exceededLimit = new CommandRejectedException("It exceeded its timeout of "
-                    + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms. Work in smaller chunks, or raise"
-                    + " Handlers.handlerTimeout().");
+        } else if (isCancelled()) {
+            exceededLimit = timedOut();
         }
         return exceededLimit;
     }
 
+    /** Returns the failure of a run that has exceeded its timeout. Called by any thread. */
+    public CommandRejectedException timedOut() {
+        return new CommandRejectedException("It exceeded its timeout of " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+                + " ms. Work in smaller chunks, or raise Handlers.handlerTimeout().");
+    }
+
     @Override
     public boolean isCancelled() {
-        return batch.isCancelled();
+        return thread.isRevoked() || batch.isCancelled();
     }
 
     @Override

@@ -14,6 +14,16 @@ import java.util.random.RandomGenerator;
 record SimulatedEvaluation(Basis basis, long dateMs, RandomGenerator random, Consumer<byte[]> effects)
         implements Evaluation {
     @Override
+    public long nanoTime() {
+        return 0;
+    }
+
+    @Override
+    public boolean hasCommands() {
+        return true;
+    }
+
+    @Override
     public void startCall(long timeoutNanos) {}
 
     @Override

@@ -1,8 +1,12 @@
 package dev.pando.testkit.world;
 
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.TaskAbandoned;
+import dev.pando.internal.loop.ThreadProbe;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** An event loop on virtual time. After a random delay, it runs all queued tasks as one batch. */
 final class SimulatedLoop implements EventLoop {
@@ -23,12 +27,19 @@ final class SimulatedLoop implements EventLoop {
     private boolean isInBatch;
 
     private boolean isNextBatchWaiting;
+    private SimulatedThread thread = new SimulatedThread();
 
     /** The threads that run a loop's batches. */
     @FunctionalInterface
     interface Threads {
         /** Runs the batch after a delay from {@code pace}, which begins once a thread is free. */
         void run(LatencyModel pace, Runnable batch);
+
+        /** Adds a thread in the place of one whose task is abandoned. */
+        default void addThread() {}
+
+        /** Removes the thread of an abandoned task that has ended. */
+        default void removeThread() {}
 
         /** See {@link EventLoop#batchingDelayNanos}. */
         default long batchingDelayNanos(long usualNanos) {
@@ -86,7 +97,16 @@ final class SimulatedLoop implements EventLoop {
         }
         scheduled = false;
         isInBatch = true;
-        runBatch();
+        try {
+            thread.run(this::runBatch);
+        } catch (TaskAbandoned abandoned) {
+            threads.removeThread();
+            return;
+        }
+        endBatch();
+    }
+
+    private void endBatch() {
         isInBatch = false;
         if (isNextBatchWaiting) {
             isNextBatchWaiting = false;
@@ -109,10 +129,35 @@ final class SimulatedLoop implements EventLoop {
     private void runOne(Runnable task) {
         try {
             task.run();
+        } catch (TaskAbandoned abandoned) {
+            throw abandoned;
         } catch (RuntimeException | Error failure) {
             onFailure.accept(failure);
         }
         afterEach.run();
+    }
+
+    @Override
+    public @Nullable ThreadProbe probeThread() {
+        return isInBatch ? thread : null;
+    }
+
+    @Override
+    public boolean replaceThread(BooleanSupplier claim, Runnable first) {
+        if (closed || !isInBatch) {
+            return false;
+        }
+        boolean isClaimed = claim.getAsBoolean();
+        if (isClaimed) {
+            thread.abandon();
+            thread = new SimulatedThread();
+            threads.addThread();
+            queue.addFirst(first);
+            isNextBatchWaiting |= !scheduled;
+            scheduled = true;
+            endBatch();
+        }
+        return isClaimed;
     }
 
     @Override

@@ -29,6 +29,17 @@ final class SimulatedPool implements SimulatedLoop.Threads {
         return queueDelay.batchingDelayNanos(usualNanos);
     }
 
+    @Override
+    public void addThread() {
+        idleThreads++;
+        startNext();
+    }
+
+    @Override
+    public void removeThread() {
+        idleThreads--;
+    }
+
     private void startNext() {
         if (idleThreads > 0 && !waiting.isEmpty()) {
             Waiting next = waiting.remove();

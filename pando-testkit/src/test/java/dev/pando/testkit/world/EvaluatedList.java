@@ -8,6 +8,7 @@ import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +35,12 @@ public final class EvaluatedList {
     public static final long TIMEOUT_MS = 30_000;
     public static final String MIGRATION = "migration";
     public static final String DEADLINE = "deadline";
+
+    /** Starts the commands whose runs can be abandoned. The others behave like a store's call that does not end. */
+    public static final String ABANDONABLE = "endless";
+
+    /** What the list gets in the place of an abandoned command. */
+    public static final String ABANDONED = "abandoned";
 
     /** The commands of all runs on all members, in order. */
     public final List<String> runs = new ArrayList<>();
@@ -113,11 +121,32 @@ public final class EvaluatedList {
 
         private byte[] run(String command, long timeoutNanos) {
             batch.startCall(timeoutNanos);
+            AbandonableRun thread = AbandonableRun.current();
+            thread.admit(AbandonableRun.Handler.named(command));
             runs.add(command);
             Runnable first = firstRuns.remove(command);
-            Objects.requireNonNullElse(first, eachRun).run();
+            Runnable action = Objects.requireNonNullElse(first, eachRun);
+            if (command.startsWith(ABANDONABLE)) {
+                callAbandonably(thread, action);
+            } else {
+                action.run();
+            }
             evaluated.add(command);
             return (evaluated.size() + ":" + command).getBytes(UTF_8);
+        }
+
+        private void callAbandonably(AbandonableRun thread, Runnable action) {
+            try {
+                thread.call(Executors.callable(action));
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        @Override
+        public byte[] onAbandoned() {
+            evaluated.add(ABANDONED);
+            return (evaluated.size() + ":" + ABANDONED).getBytes(UTF_8);
         }
 
         private long dueMs() {

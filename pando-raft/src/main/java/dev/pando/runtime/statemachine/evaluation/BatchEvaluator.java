@@ -6,6 +6,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.TaskAbandoned;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.append.EffectSource;
@@ -20,6 +21,8 @@ import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.statemachine.halt.HaltController;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
+import dev.pando.runtime.statemachine.overdue.CallTimeout;
+import dev.pando.runtime.statemachine.overdue.TimedRun;
 import dev.pando.runtime.statemachine.result.AppliedIndexWaiters;
 import java.util.Map;
 import java.util.Objects;
@@ -31,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the leader's batches to its {@link Evaluator}s. One task of the state machine loop evaluates a batch and
- * undoes it, so no read or snapshot sees a change that is not committed. The methods of {@link EffectSource} are called
- * on the node's loop, and hand their work to the state machine loop.
+ * undoes it, so no read or snapshot sees a change that is not committed. If a handler is abandoned, the loop's new
+ * thread ends the batch before any other task. The methods of {@link EffectSource} are called on the node's loop, and
+ * hand their work to the state machine loop.
  */
 public final class BatchEvaluator implements EffectSource {
     /** Reads and other state machines wait for a batch, so it starts no further handler after this time. */
@@ -50,9 +54,6 @@ public final class BatchEvaluator implements EffectSource {
     private final HandlerErrors errors;
     private final Runnable onStoreFailure;
 
-    /** The size of the current batch's results. */
-    private long resultBytes;
-
     /** @param onStoreFailure halts or repairs the state machines that have failed */
     public BatchEvaluator(
             NodeContext node,
@@ -61,6 +62,7 @@ public final class BatchEvaluator implements EffectSource {
             HaltController halts,
             AppliedIndexWaiters indexWaiters,
             OngoingFailures failures,
+            CallTimeout timeout,
             Runnable onStoreFailure) {
         this.node = node;
         this.environment = resources.environment();
@@ -68,13 +70,9 @@ public final class BatchEvaluator implements EffectSource {
         this.machines = machines;
         this.halts = halts;
         this.indexWaiters = indexWaiters;
-        this.timeout = new CallTimeout(loop, resources.loops().machineCalls);
+        this.timeout = timeout;
         this.errors = new HandlerErrors(loop, node.log(), failures);
         this.onStoreFailure = onStoreFailure;
-    }
-
-    public CallTimeout timeout() {
-        return timeout;
     }
 
     @Override
@@ -107,111 +105,166 @@ public final class BatchEvaluator implements EffectSource {
     public void evaluate(EvaluationBatch batch, Runnable then) {
         loop.execute(() -> {
             if (canEvaluate(batch)) {
-                evaluateNow(batch);
+                new BatchRun(batch, then).evaluate();
+            } else {
+                returnToNode(then);
             }
-            node.loop().executeHere(() -> runUnlessStopped(then)); // saves waking the node's thread
         });
     }
 
-    private void runUnlessStopped(Runnable task) {
-        if (!node.isStopped()) {
-            task.run();
-        }
+    private void returnToNode(Runnable task) {
+        node.loop()
+                .executeHere(
+                        () -> { // saves waking the node's thread
+                            if (!node.isStopped()) {
+                                task.run();
+                            }
+                        });
     }
 
     /** A state machine may have halted or begun a rebuild since the batch was formed. */
     private boolean canEvaluate(EvaluationBatch batch) {
         AppliedState state = machines.state();
-        if (state == null || state.index() < batch.afterIndex || !machines.isCaughtUp() || isAbandoned(batch)) {
+        if (state == null || state.index() < batch.afterIndex || !machines.isCaughtUp() || isDiscarded(batch)) {
             return false;
         }
         return batch.machines.keySet().stream().allMatch(id -> machines.get(id) != null && halts.of(id) == null);
     }
 
-    private boolean isAbandoned(EvaluationBatch batch) {
+    private boolean isDiscarded(EvaluationBatch batch) {
         return batch.isCancelled() || machines.isStopped();
     }
 
-    private void evaluateNow(EvaluationBatch batch) {
-        Map<Integer, Part> parts = new TreeMap<>();
-        batch.machines.forEach(
-                (id, basis) -> parts.put(id, new Part(batch, Objects.requireNonNull(machines.get(id)), basis)));
-        resultBytes = 0;
-        parts.values().forEach(Part::begin);
-        evaluateCommands(batch, parts);
-        parts.values().forEach(Part::end);
-        timeout.stop();
-        boolean hasFailed = parts.values().stream().anyMatch(part -> part.hasFailed);
-        if (hasFailed || isAbandoned(batch)) {
-            batch.dueMs.clear();
-        }
-        if (hasFailed && !machines.isStopped()) {
-            onStoreFailure.run();
-        }
-    }
+    /** The evaluation of one batch. */
+    private final class BatchRun {
+        private final EvaluationBatch batch;
+        private final Runnable then;
+        private final Map<Integer, Part> parts = new TreeMap<>();
 
-    private void evaluateCommands(EvaluationBatch batch, Map<Integer, Part> parts) {
-        long startNanos = loop.nanoTime();
-        for (Command command : batch.commands) {
-            Part part = Objects.requireNonNull(parts.get(command.append().machine()));
-            if (!part.acceptsCommands || part.hasFailed || isAbandoned(batch)) {
-                return;
+        /** The size of the results so far. */
+        private long resultBytes;
+
+        BatchRun(EvaluationBatch batch, Runnable then) {
+            this.batch = batch;
+            this.then = then;
+            batch.machines.forEach(
+                    (id, basis) -> parts.put(id, new Part(this, Objects.requireNonNull(machines.get(id)), basis)));
+        }
+
+        void evaluate() {
+            parts.values().forEach(Part::begin);
+            evaluateCommands();
+            finish();
+        }
+
+        private void evaluateCommands() {
+            long startNanos = loop.nanoTime();
+            for (Command command : batch.commands) {
+                Part part = Objects.requireNonNull(parts.get(command.append().machine()));
+                if (!part.acceptsCommands || part.hasFailed || isDiscarded(batch)) {
+                    return;
+                }
+                part.evaluate(command);
+                if (resultBytes >= MAX_BATCH_BYTES || loop.nanoTime() - startNanos >= MAX_BATCH_NANOS) {
+                    return;
+                }
             }
-            part.evaluate(command);
-            if (resultBytes >= MAX_BATCH_BYTES || loop.nanoTime() - startNanos >= MAX_BATCH_NANOS) {
-                return;
+        }
+
+        /** Runs again if a deadline's lookup is abandoned meanwhile. */
+        void finish() {
+            parts.values().forEach(Part::end);
+            timeout.stop();
+            boolean hasFailed = parts.values().stream().anyMatch(part -> part.hasFailed);
+            if (hasFailed || isDiscarded(batch)) {
+                batch.dueMs.clear();
             }
+            if (hasFailed && !machines.isStopped()) {
+                onStoreFailure.run();
+            }
+            returnToNode(then);
         }
     }
 
     /** One state machine's part in a batch. */
     private final class Part implements Evaluation {
+        private final BatchRun owner;
         private final EvaluationBatch batch;
         private final HostedMachine<?, ?> machine;
         private final Basis basis;
+        private final Runnable onAbandoned = this::continueAfterAbandonedRun;
+
+        /** Whether the part has begun, and has not ended. */
+        private boolean isOpen;
 
         private boolean acceptsCommands;
         private boolean hasFailed;
 
-        Part(EvaluationBatch batch, HostedMachine<?, ?> machine, Basis basis) {
-            this.batch = batch;
+        /** The last command whose evaluation has begun. */
+        private @Nullable Command command;
+
+        Part(BatchRun owner, HostedMachine<?, ?> machine, Basis basis) {
+            this.owner = owner;
+            this.batch = owner.batch;
             this.machine = machine;
             this.basis = basis;
         }
 
         void begin() {
+            isOpen = true;
             call(evaluator -> acceptsCommands = evaluator.begin(this));
         }
 
-        void evaluate(Command command) {
+        void evaluate(Command next) {
+            command = next;
             call(evaluator -> {
                 try {
-                    byte[] effect = evaluator.evaluate(
-                            command.payload(), command.append().session());
-                    add(command, machine.id(), effect);
+                    byte[] effect =
+                            evaluator.evaluate(next.payload(), next.append().session());
+                    add(next, machine.id(), effect);
                 } catch (NotDoneException e) {
-                    byte[] rejection = OperatorEntries.rejection(Failures.messageOf(e), basis.maxEffectBytes());
-                    add(command, OperatorEntries.MACHINE, rejection);
+                    reject(next, Failures.messageOf(e));
                 }
             });
         }
 
+        private void reject(Command rejected, String reason) {
+            add(rejected, OperatorEntries.MACHINE, OperatorEntries.rejection(reason, basis.maxEffectBytes()));
+        }
+
+        /** Ends the batch at once, so that the failed call's effect is appended before another handler runs. */
+        private void continueAfterAbandonedRun() {
+            timeout.stop();
+            call(evaluator -> {
+                byte[] effect = evaluator.onAbandoned();
+                if (effect != null) {
+                    add(Objects.requireNonNull(command), machine.id(), effect);
+                }
+            });
+            owner.finish();
+        }
+
         void end() {
-            call(evaluator -> batch.dueMs.put(machine.id(), evaluator.end()));
+            if (isOpen) {
+                call(evaluator -> batch.dueMs.put(machine.id(), evaluator.end()));
+                isOpen = false;
+            }
         }
 
         private void call(Consumer<Evaluator<?>> step) {
             try {
                 machine.run(MachineCall.EVALUATE, () -> step.accept((Evaluator<?>) machine.machine()));
+            } catch (TaskAbandoned abandoned) {
+                throw abandoned;
             } catch (Exception | Error e) {
                 hasFailed = true;
                 machine.failBatch(e);
             }
         }
 
-        private void add(@Nullable Command command, int id, byte[] payload) {
-            batch.results.add(new Result(command, id, payload));
-            resultBytes += payload.length;
+        private void add(@Nullable Command evaluated, int id, byte[] payload) {
+            batch.results.add(new Result(evaluated, id, payload));
+            owner.resultBytes += payload.length;
         }
 
         @Override
@@ -232,12 +285,23 @@ public final class BatchEvaluator implements EffectSource {
 
         @Override
         public void startCall(long timeoutNanos) {
-            timeout.start(machine.type().name(), timeoutNanos);
+            timeout.endCall(machine.type().name());
+            timeout.start(machine.type().name(), TimedRun.Kind.EVALUATION, timeoutNanos, onAbandoned);
+        }
+
+        @Override
+        public long nanoTime() {
+            return loop.nanoTime();
+        }
+
+        @Override
+        public boolean hasCommands() {
+            return !batch.commands.isEmpty();
         }
 
         @Override
         public boolean isCancelled() {
-            return timeout.hasExpired() || isAbandoned(batch);
+            return timeout.hasExpired() || isDiscarded(batch);
         }
 
         @Override
@@ -247,7 +311,7 @@ public final class BatchEvaluator implements EffectSource {
 
         @Override
         public void logError(String summary, Throwable cause) {
-            if (!isAbandoned(batch)) {
+            if (!isDiscarded(batch)) {
                 timeout.endCall(machine.type().name()); // an interrupt would close a logger's file channel
                 errors.log(summary, cause);
             }
@@ -255,7 +319,7 @@ public final class BatchEvaluator implements EffectSource {
 
         @Override
         public void reportFailure(Failure.Kind kind, String summary, Throwable cause) {
-            if (!isAbandoned(batch)) {
+            if (!isDiscarded(batch)) {
                 timeout.endCall(machine.type().name());
                 errors.report(machine.id(), kind, summary, cause);
             }

@@ -23,6 +23,7 @@ import dev.pando.internal.evolution.MigrationProgress;
 import dev.pando.internal.evolution.MigrationRecord;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.Async;
+import dev.pando.internal.loop.TaskAbandoned;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.internal.service.Migratable;
@@ -188,7 +189,7 @@ public final class HostedMachine<C, R> {
 
     /** See {@link StoreContext#explain}. */
     Throwable explain(Throwable failure) {
-        return store == null ? failure : store.explain(failure);
+        return store == null || failure instanceof TaskAbandoned ? failure : store.explain(failure);
     }
 
     /** Calls a hook on which no result depends, so that any failure counts as an empty result. */

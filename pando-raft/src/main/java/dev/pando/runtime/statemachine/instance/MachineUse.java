@@ -4,6 +4,7 @@ import dev.pando.NotDoneException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
+import dev.pando.internal.loop.TaskAbandoned;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +39,14 @@ public final class MachineUse {
                 return code.call();
             });
             machine.checkStore();
-            return result;
-        } catch (Throwable thrown) {
-            throw Failures.rethrowContained(machine.explain(thrown));
-        } finally {
             check(); // an interrupted scan may have returned a partial result
+            return result;
+        } catch (TaskAbandoned abandoned) {
+            throw abandoned;
+        } catch (Throwable thrown) {
+            Throwable explained = machine.explain(thrown);
+            check();
+            throw Failures.rethrowContained(explained);
         }
     }
 

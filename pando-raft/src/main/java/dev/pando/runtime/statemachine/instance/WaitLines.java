@@ -114,6 +114,10 @@ public final class WaitLines {
         }
     }
 
+    public boolean hasDue() {
+        return !due.isEmpty();
+    }
+
     public void runDue() {
         while (!due.isEmpty()) {
             Line line = due.keySet().iterator().next();

@@ -5,11 +5,15 @@ import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.call.QueryCancellation;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.service.AbandonableRun;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.internal.service.QueryThreads;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.instance.MachineUse;
 import dev.pando.runtime.statemachine.lifecycle.MachineLifecycle;
+import dev.pando.runtime.statemachine.overdue.AbandonedRuns;
+import dev.pando.runtime.statemachine.overdue.TimedRun;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -48,6 +52,8 @@ final class ConcurrentReads {
     private final MemberLoops loops;
     private final RunningQueries running;
     private final MachineLifecycle lifecycle;
+    private final AbandonedRuns abandoned;
+
     /** The retries of the reads that could not begin, because too many were open. */
     private final Set<Runnable> postponed = new LinkedHashSet<>();
 
@@ -73,7 +79,8 @@ final class ConcurrentReads {
         void report(Callable<?> read, MachineUse use, CallTracker calls);
     }
 
-    ConcurrentReads(MemberLoops loops, MachineLifecycle lifecycle, RunningQueries running) {
+    ConcurrentReads(MemberLoops loops, MachineLifecycle lifecycle, RunningQueries running, AbandonedRuns abandoned) {
+        this.abandoned = abandoned;
         this.loops = loops;
         this.running = running;
         this.lifecycle = lifecycle;
@@ -111,7 +118,7 @@ final class ConcurrentReads {
             task.endIfQueued();
         });
         submit(task);
-        result.whenComplete((value, failure) -> task.abandon());
+        result.whenComplete((value, failure) -> task.giveUp());
     }
 
     /**
@@ -126,6 +133,9 @@ final class ConcurrentReads {
         private final QueryCancellation cancellation = running.newCancellation();
         private volatile boolean isClosed;
 
+        /** Null unless the read is a transactional service's, and has begun to run. */
+        private volatile @Nullable TimedRun timed;
+
         OpenRead(MachineUse use, ConcurrentQueryable.Read<?> read, CompletableFuture<?> result, Reporter reporter) {
             this.use = use;
             this.result = result;
@@ -133,30 +143,69 @@ final class ConcurrentReads {
             this.reporter = reporter;
         }
 
-        void run(CallTracker calls) {
-            try {
-                reporter.report(() -> runAndClose(calls), use, calls);
-            } finally {
-                end(calls);
+        void run(Worker worker) {
+            AbandonableRun run = abandoned.newRun(use.machine.type().name());
+            AbandonableRun.swapCurrent(run);
+            run.withCleanup(
+                    () -> {
+                        reporter.report(() -> runAndClose(worker, run), use, worker.calls);
+                        return true;
+                    },
+                    () -> end(worker.calls));
+            AbandonableRun.swapCurrent(null);
+        }
+
+        private @Nullable Object runAndClose(Worker worker, AbandonableRun run) throws Exception {
+            Callable<@Nullable Object> query = () -> {
+                allowAbandoning(worker, run);
+                return running.runConcurrently(cancellation, result, read);
+            };
+            return run.<@Nullable Object, Exception>withCleanup(
+                    () -> use.call(worker.calls, MachineCall.RUN_READ, query), () -> {
+                        run.end();
+                        close(worker.calls);
+                    });
+        }
+
+        /** Other state machines may have a store that cannot be closed under a running read. */
+        private void allowAbandoning(Worker worker, AbandonableRun run) {
+            if (use.machine.machine() instanceof Evaluator<?> service) {
+                timed = new TimedRun(
+                        run,
+                        use.machine.type().name(),
+                        TimedRun.Kind.QUERY,
+                        worker.loop,
+                        worker.calls,
+                        worker.calls.number(),
+                        worker.loop.nanoTime(),
+                        service.timeoutNanos(),
+                        () -> {});
             }
         }
 
-        private @Nullable Object runAndClose(CallTracker calls) throws Exception {
-            try {
-                return use.call(calls, MachineCall.RUN_READ, () -> running.runConcurrently(cancellation, result, read));
-            } finally {
-                close(calls);
+        /** Frees the worker of a transactional service's read, even if its handler never returns. */
+        private void stopHandler() {
+            TimedRun handler = timed;
+            if (isClosed) {
+                return;
+            }
+            if (handler != null) {
+                abandoned.stop(handler);
+            } else { // a worker has just taken the read
+                loops.cancellations().schedule(INTERRUPT_DELAY_NANOS, this::stopHandler);
             }
         }
 
         /** Gives up the read, unless it has finished, because its caller no longer waits. Called by any thread. */
-        void abandon() {
+        void giveUp() {
             if (isClosed) {
                 return;
             }
             cancellation.cancel();
             loops.machines.execute(this::endIfQueued);
-            if (use.machine.mayInterruptQueries()) {
+            if (use.machine.machine() instanceof Evaluator) {
+                loops.node.schedule(INTERRUPT_DELAY_NANOS, this::stopHandler);
+            } else if (use.machine.mayInterruptQueries()) {
                 loops.node.schedule(INTERRUPT_DELAY_NANOS, use::interrupt);
             }
         }
@@ -164,7 +213,9 @@ final class ConcurrentReads {
         /** Stops the read, because its state machine must be closed. Its files are then deleted, so no harm remains. */
         void stopForClosing() {
             cancellation.cancel();
-            if (use.machine.mayInterruptQueries()) {
+            if (use.machine.machine() instanceof Evaluator) {
+                loops.machines.schedule(INTERRUPT_DELAY_NANOS, this::stopHandler);
+            } else if (use.machine.mayInterruptQueries()) {
                 use.interrupt();
             } else {
                 loops.machines.schedule(CLOSING_INTERRUPT_DELAY_NANOS, use::interrupt);
@@ -257,7 +308,7 @@ final class ConcurrentReads {
         }
         wakeWorker();
         worker.loop.execute(() -> work(worker, /* wasIdle= */ false));
-        task.run(worker.calls);
+        task.run(worker);
     }
 
     private void ended(MachineUse use) {

@@ -6,14 +6,19 @@ import dev.pando.ClosedException;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.CorruptStoreException;
 import dev.pando.NotDoneException;
+import dev.pando.QueryFailedException;
 import dev.pando.RaftException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.TaskAbandoned;
+import dev.pando.internal.service.AbandonableRun;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
@@ -22,6 +27,9 @@ import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.instance.QueryTarget;
 import dev.pando.runtime.statemachine.instance.WaitLines;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
+import dev.pando.runtime.statemachine.overdue.AbandonedRuns;
+import dev.pando.runtime.statemachine.overdue.CallTimeout;
+import dev.pando.runtime.statemachine.overdue.TimedRun;
 import dev.pando.runtime.statemachine.result.AppliedIndexWaiters;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,11 +37,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +67,10 @@ public final class MachineReader {
     private final WaitingQueries waiting;
     private final RunningQueries running;
     private final ConcurrentReads concurrent;
+    private final CallTimeout timeout;
+
+    /** The ids of the transactional services. */
+    private final Set<Integer> transactional;
 
     /** The commit index at the member's start. No read runs before it is applied, not even a local one. */
     private final long startIndex;
@@ -76,9 +92,16 @@ public final class MachineReader {
             HostedMachines machines,
             HaltController halts,
             AppliedIndexWaiters waiters,
-            IntPredicate holdsReads) {
+            IntPredicate holdsReads,
+            CallTimeout timeout,
+            AbandonedRuns abandoned) {
+        this.timeout = timeout;
         this.startIndex = startIndex;
         this.holdsReads = holdsReads;
+        this.transactional = resources.config().options().machines().stream()
+                .filter(spec -> MachineKinds.isTransactional(spec.type().kind()))
+                .map(spec -> spec.type().id())
+                .collect(Collectors.toUnmodifiableSet());
         this.loop = resources.loops().machines;
         this.callbackLoop = resources.loops().callbacks;
         this.calls = resources.loops().machineCalls;
@@ -86,12 +109,34 @@ public final class MachineReader {
         this.halts = halts;
         this.waiters = waiters;
         this.running = new RunningQueries(resources.loops());
-        this.concurrent = new ConcurrentReads(resources.loops(), machines.lifecycle(), running);
+        this.concurrent = new ConcurrentReads(resources.loops(), machines.lifecycle(), running, abandoned);
         this.waiting = new WaitingQueries(
-                loop,
-                machines,
-                id -> obstacle(id, waiters.highestApplied()) != null,
-                task -> waiters.await(0, task, stopped -> {}));
+                loop, machines, id -> obstacle(id, waiters.highestApplied()) != null, this::whenReadable);
+    }
+
+    private void whenReadable(int machine, Runnable task) {
+        awaitToRunOnLoop(machine, /* index= */ 0, task, stopped -> {});
+    }
+
+    /**
+     * Runs a task that runs queries on the state machine loop, once an index is applied. A transactional service's
+     * query may be abandoned, so it gets a task of the loop to itself, and no other work is lost with it.
+     */
+    private void awaitToRunOnLoop(int machine, long index, Runnable task, Consumer<RaftException> onStop) {
+        if (!transactional.contains(machine)) {
+            waiters.await(index, task, onStop);
+            return;
+        }
+        loop.execute(() -> {
+            RaftException stopReason = machines.stopReason();
+            if (stopReason != null) {
+                onStop.accept(stopReason);
+            } else if (waiters.isApplied(index)) {
+                task.run();
+            } else {
+                waiters.await(index, () -> awaitToRunOnLoop(machine, index, task, onStop), onStop);
+            }
+        });
     }
 
     /** Returns the clock of {@link MachineQuery#waitUntilNanos}. */
@@ -316,6 +361,8 @@ public final class MachineReader {
             RaftException stopReason = machines.stopReason();
             if (stopReason != null) {
                 notRun(stopReason);
+            } else if (query.waitUntilNanos().isPresent()) {
+                awaitToRunOnLoop(query.machine(), index, task, this::notRun);
             } else {
                 waiters.await(index, task, this::notRun);
             }
@@ -384,6 +431,8 @@ public final class MachineReader {
                 if (isReported) {
                     succeed(target, value, calls);
                 }
+            } catch (TaskAbandoned abandoned) {
+                throw abandoned;
             } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
                 failed(machine, thrown);
             }
@@ -403,12 +452,44 @@ public final class MachineReader {
         private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
             CallTracker.Code<Optional<?>, RuntimeException> code =
                     () -> Optional.ofNullable(target.run(query.query(), isEncoded));
+            Optional<?> value;
             try {
-                return machine.call(MachineCall.QUERY, () -> running.runOnLoop(machine, result, code))
-                        .orElse(null);
-            } finally {
-                checkNotStopped(); // a stop cancels the query, which may then return a partial result or throw
+                value = machine.call(MachineCall.QUERY, () -> runTimed(machine, code));
+            } catch (TaskAbandoned abandoned) {
+                throw abandoned;
+            } catch (Throwable thrown) {
+                checkNotStopped(); // a stop cancels the query, which may then throw or return a partial result
+                throw thrown;
             }
+            checkNotStopped();
+            return value.orElse(null);
+        }
+
+        /** A transactional service's waiting query holds up commands, so it has the timeout of a command's handler. */
+        private Optional<?> runTimed(
+                HostedMachine<?, ?> machine, CallTracker.Code<Optional<?>, RuntimeException> code) {
+            if (query.waitUntilNanos().isEmpty() || !(machine.machine() instanceof Evaluator<?> service)) {
+                return running.runOnLoop(machine, result, code);
+            }
+            Runnable onAbandoned = () -> {
+                queryFailed(timedOut(machine, service));
+                waiting.runAllAgain();
+            };
+            AbandonableRun run =
+                    timeout.start(machine.type().name(), TimedRun.Kind.QUERY, service.timeoutNanos(), onAbandoned);
+            return run.withCleanup(() -> running.runOnLoop(machine, result, code), () -> {
+                timeout.stop();
+                if (run.isRevoked()) {
+                    throw timedOut(machine, service);
+                }
+            });
+        }
+
+        private QueryFailedException timedOut(HostedMachine<?, ?> machine, Evaluator<?> service) {
+            return new QueryFailedException(
+                    "A waiting query of service '" + machine.type().name()
+                            + "' exceeded the timeout of " + TimeUnit.NANOSECONDS.toMillis(service.timeoutNanos())
+                            + " ms. Commands wait for such a query, so keep it short, or raise Handlers.handlerTimeout().");
         }
 
         private void runConcurrently(
@@ -434,6 +515,8 @@ public final class MachineReader {
                             if (isWanted()) {
                                 succeed(target, read.call(), tracker);
                             }
+                        } catch (TaskAbandoned abandoned) {
+                            throw abandoned;
                         } catch (Throwable thrown) {
                             if (!use.isCancelled()) {
                                 failed(machine, thrown);

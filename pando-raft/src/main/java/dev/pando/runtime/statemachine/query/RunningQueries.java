@@ -4,6 +4,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.RaftException;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.QueryCancellation;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import java.util.Map;
@@ -50,11 +51,10 @@ public final class RunningQueries {
             HostedMachine<?, ?> machine, CompletableFuture<?> result, CallTracker.Code<T, RuntimeException> query) {
         QueryCancellation cancellation = newCancellation();
         onLoop = new OnLoop(result, cancellation, machine.mayInterruptQueries(), loops.machineCalls.number(), now());
-        try {
-            return cancellation.during(query);
-        } finally {
+        return AbandonableRun.current().withCleanup(() -> cancellation.during(query), () -> {
+            cancellation.end();
             onLoop = null;
-        }
+        });
     }
 
     /** Runs a concurrent read on its worker. */
@@ -62,11 +62,12 @@ public final class RunningQueries {
             QueryCancellation cancellation, CompletableFuture<?> result, ConcurrentQueryable.Read<?> read)
             throws Exception {
         concurrent.put(result, now());
-        try {
-            return cancellation.during(() -> Optional.ofNullable(read.run())).orElse(null);
-        } finally {
+        CallTracker.Code<Optional<?>, Exception> query = () -> Optional.ofNullable(read.run());
+        Optional<?> value = AbandonableRun.current().withCleanup(() -> cancellation.during(query), () -> {
+            cancellation.end();
             concurrent.remove(result);
-        }
+        });
+        return value.orElse(null);
     }
 
     /**

@@ -7,7 +7,7 @@ import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,16 +19,37 @@ final class WaitingQueries {
     private final EventLoop loop;
     private final HostedMachines machines;
     private final IntPredicate isUnservable;
-    private final Consumer<Runnable> whenReadable;
+    private final BiConsumer<Integer, Runnable> whenReadable;
     private final Map<Integer, Group> byMachine = new TreeMap<>();
 
     /** The waiting queries of one state machine, and the state that they have seen. */
     private final class Group {
-        final WaitLines lines = new WaitLines(loop, whenReadable);
+        final int machine;
+        final WaitLines lines;
 
         @Nullable HostedMachine<?, ?> instance;
 
         long changes;
+
+        /** Whether {@link #runDue} waits for its turn. */
+        private boolean isRunPending;
+
+        Group(int machine) {
+            this.machine = machine;
+            this.lines = new WaitLines(loop, task -> whenReadable.accept(machine, task));
+        }
+
+        void runDueSoon() {
+            if (lines.hasDue() && !isRunPending) {
+                isRunPending = true;
+                whenReadable.accept(machine, this::runDue);
+            }
+        }
+
+        private void runDue() {
+            isRunPending = false;
+            lines.runDue();
+        }
 
         /** Returns whether the instance has been replaced. */
         boolean attach(@Nullable HostedMachine<?, ?> current) {
@@ -43,7 +64,10 @@ final class WaitingQueries {
 
     /** @param isUnservable whether a state machine has halted or is gone, which its waiting queries must learn */
     WaitingQueries(
-            EventLoop loop, HostedMachines machines, IntPredicate isUnservable, Consumer<Runnable> whenReadable) {
+            EventLoop loop,
+            HostedMachines machines,
+            IntPredicate isUnservable,
+            BiConsumer<Integer, Runnable> whenReadable) {
         this.loop = loop;
         this.machines = machines;
         this.isUnservable = isUnservable;
@@ -57,7 +81,7 @@ final class WaitingQueries {
      * @param ended completes, on any thread, when the wait is over for whatever reason
      */
     void add(int machine, WaitLines.Waiter waiter, long waitNanos, Runnable onTimeout, CompletableFuture<?> ended) {
-        Group group = byMachine.computeIfAbsent(machine, id -> new Group());
+        Group group = byMachine.computeIfAbsent(machine, Group::new);
         if (group.attach(machines.get(machine))) {
             group.lines.wakeAll();
         }
@@ -87,7 +111,15 @@ final class WaitingQueries {
                 group.lines.onChange();
             }
             group.changes = instance == null ? 0 : instance.changes();
-            group.lines.runDue();
+            group.runDueSoon();
         });
+    }
+
+    /** Called after a query was abandoned, and with it the runs that would have followed in its task. */
+    void runAllAgain() {
+        for (Group group : byMachine.values()) {
+            group.lines.wakeAll();
+            group.runDueSoon();
+        }
     }
 }

@@ -35,12 +35,16 @@ public final class AppliedIndexWaiters {
 
     /** Runs {@code onApplied} as soon as the index is applied, which may be at once. */
     public void await(long index, Runnable onApplied, Consumer<RaftException> onFailure) {
-        AppliedState state = machines.state();
-        if (state != null && state.index() >= index && machines.isCaughtUp()) {
+        if (isApplied(index)) {
             onApplied.run();
         } else {
             waiting.computeIfAbsent(index, i -> new ArrayList<>()).add(new Waiter(onApplied, onFailure));
         }
+    }
+
+    public boolean isApplied(long index) {
+        AppliedState state = machines.state();
+        return state != null && state.index() >= index && machines.isCaughtUp();
     }
 
     public void completeUpTo(long index) {

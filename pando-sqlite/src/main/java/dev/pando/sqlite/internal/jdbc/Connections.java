@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import dev.pando.internal.service.AbandonableRun;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -23,6 +24,9 @@ public final class Connections {
     /** What has ended a call halfway, so that the database and the recorded writes may disagree; otherwise null. */
     @Nullable Throwable failure;
 
+    /** The driver's connection serves other handlers once this run is abandoned, so each call must hold that off. */
+    final AbandonableRun run = AbandonableRun.current();
+
     private final Thread thread = Thread.currentThread();
     private volatile boolean isEnded;
 
@@ -39,7 +43,17 @@ public final class Connections {
     /** Opens a further logical connection, in auto-commit mode. */
     public Connection open() throws SQLException {
         requireUsable();
-        return new ConnectionProxy(this, /* survivesClose= */ false).proxy;
+        return inStore(() -> new ConnectionProxy(this, /* survivesClose= */ false).proxy);
+    }
+
+    /** Makes a call of the handler, during which its run is not abandoned. */
+    <T extends @Nullable Object> T inStore(AbandonableRun.Code<T, SQLException> call) throws SQLException {
+        boolean wasInApplication = run.enterStore();
+        try {
+            return call.run();
+        } finally {
+            run.exitStore(wasInApplication);
+        }
     }
 
     boolean isEnded() {
@@ -51,6 +65,10 @@ public final class Connections {
     }
 
     void requireUsable() throws SQLException {
+        if (run.isRevoked() && thread.equals(Thread.currentThread())) {
+            backend.checkLimits();
+            run.requireNotRevoked();
+        }
         if (isEnded) {
             throw new SQLException(HANDLER_RETURNED);
         }

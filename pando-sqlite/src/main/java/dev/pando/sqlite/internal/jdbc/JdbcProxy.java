@@ -58,7 +58,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             case "cancel" -> null; // the driver's interrupt could hit another handler
             case "close", "abort" -> {
                 boolean isOpen = connections.isAccessible() && !connections.hasFailed() && !isClosed();
-                yield isOpen ? guard(method, arguments, /* closes= */ true) : null;
+                yield isOpen && !connections.run.isRevoked() ? guard(method, arguments, /* closes= */ true) : null;
             }
             default -> {
                 connections.requireUsable();
@@ -68,17 +68,21 @@ abstract class JdbcProxy<T> implements InvocationHandler {
     }
 
     private @Nullable Object guard(Method method, Object[] arguments, boolean closes) throws SQLException {
+        Object[] copied = StreamArguments.readAhead(method, arguments);
+        boolean wasInApplication = connections.run.enterStore();
         try {
             if (closes) {
                 close();
                 return null;
             }
-            return call(method, arguments);
+            return call(method, copied);
         } catch (BadArgument e) {
             throw e.thrown;
         } catch (RuntimeException | Error e) {
             connections.failure = e; // calls no method, because the stack may be full
             throw e;
+        } finally {
+            connections.run.exitStore(wasInApplication);
         }
     }
 

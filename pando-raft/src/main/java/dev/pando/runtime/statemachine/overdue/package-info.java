@@ -1,0 +1,5 @@
+/** Ends the handlers of transactional services that overrun, and abandons those that do not return. */
+@NullMarked
+package dev.pando.runtime.statemachine.overdue;
+
+import org.jspecify.annotations.NullMarked;

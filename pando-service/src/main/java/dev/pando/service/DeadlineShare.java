@@ -1,0 +1,66 @@
+package dev.pando.service;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Shares the leader's time between a service's overdue deadlines and its commands. Deadlines have a <em>balance</em>,
+ * which their runs use up, and which grows by the time in between. While both have work, each therefore gets about half
+ * of the time, whichever is slower. Runs on the state machine thread.
+ */
+final class DeadlineShare {
+    /** How long deadlines may run in a row, unless a command has just taken longer. */
+    static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private long balanceNanos = TURN_NANOS;
+
+    /** The time up to which the balance is settled. */
+    private long settledNanos;
+
+    /** When the current command began. Valid only if {@link #isInCommand}. */
+    private long commandStartNanos;
+
+    private boolean isInCommand;
+
+    /** The duration of the last command, until the next turn. */
+    private long commandNanos;
+
+    void commandStarts(long nowNanos) {
+        isInCommand = true;
+        commandStartNanos = nowNanos;
+    }
+
+    void commandEnds(long nowNanos) {
+        if (isInCommand) {
+            isInCommand = false;
+            commandNanos = nowNanos - commandStartNanos;
+        }
+    }
+
+    /** Begins a turn of the deadlines. Without waiting commands, they get a whole one whatever they have used. */
+    void beginTurn(long nowNanos, boolean areCommandsWaiting) {
+        commandEnds(nowNanos);
+        long limitNanos = Math.max(TURN_NANOS, commandNanos);
+        long elapsedNanos = Math.abs(nowNanos - settledNanos); // the clock's origin is arbitrary
+        balanceNanos = Math.min(limitNanos, balanceNanos + Math.min(elapsedNanos, Long.MAX_VALUE / 2));
+        if (!areCommandsWaiting) {
+            balanceNanos = Math.max(balanceNanos, TURN_NANOS);
+        }
+        settledNanos = nowNanos;
+        commandNanos = 0;
+    }
+
+    /** Charges the deadlines for the time since the turn began, or since the last call. */
+    void charge(long nowNanos) {
+        balanceNanos -= nowNanos - settledNanos;
+        settledNanos = nowNanos;
+    }
+
+    boolean mayRun() {
+        return balanceNanos > 0;
+    }
+
+    /** Returns for how long the deadlines have overdrawn their balance. */
+    long debtMs() {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(-balanceNanos));
+    }
+}

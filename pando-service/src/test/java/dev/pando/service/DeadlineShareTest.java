@@ -1,0 +1,146 @@
+package dev.pando.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Overdue deadlines share batches, and share the leader's time with commands. Handlers take virtual time. */
+final class DeadlineShareTest {
+    private static final int ROWS = 3_000;
+    private static final Table<Due, Boolean> DUE = Table.of("due", Due.class, Boolean.class);
+    private static final Table<String, Long> COUNTS = Table.of("counts", String.class, Long.class);
+    private static final Tables TABLES = Tables.onHeap(DUE, COUNTS);
+    private static final Service SERVICE = Service.named("jobs").command("work", Work.class);
+
+    private final TestLeader leader = new TestLeader();
+    private OpenTables tables;
+    private long deadlineNanos;
+    private long commandNanos;
+    private int handled;
+
+    record Due(Instant time, int number) {}
+
+    record Work(long micros) implements Command<Void> {}
+
+    @BeforeEach
+    void open(@TempDir Path dir) throws Exception {
+        tables = new OpenTables(dir, TABLES);
+        for (int row = 0; row < ROWS; row++) {
+            Due due = new Due(Instant.EPOCH, row);
+            tables.run(tx -> tx.put(DUE, due, true));
+        }
+    }
+
+    @AfterEach
+    void close() {
+        tables.close();
+    }
+
+    private Handlers<Transaction, ReadTransaction> handlers() {
+        return SERVICE.transactional(TABLES).onVoidCommand(Work.class, (tx, work) -> {
+            leader.nanos += TimeUnit.MICROSECONDS.toNanos(work.micros());
+            commandNanos += TimeUnit.MICROSECONDS.toNanos(work.micros());
+        });
+    }
+
+    private TransactionalMachine<?, ?> withRows(long micros) {
+        return machineOf(handlers().onDue(DUE, (tx, row) -> {
+            leader.nanos += TimeUnit.MICROSECONDS.toNanos(micros);
+            deadlineNanos += TimeUnit.MICROSECONDS.toNanos(micros);
+            handled++;
+        }));
+    }
+
+    private TransactionalMachine<?, ?> machineOf(Handlers<Transaction, ReadTransaction> handlers) {
+        return new TransactionalMachine<>(handlers, tables.store, 0, Long.MAX_VALUE);
+    }
+
+    /** Evaluates and applies a batch, and returns when the next one is due. */
+    private long runBatch(TransactionalMachine<?, ?> machine, int commands, long micros) {
+        leader.effects.clear();
+        leader.hasCommands = commands > 0;
+        machine.begin(leader);
+        for (int i = 0; i < commands; i++) {
+            leader.effects.add(machine.evaluate(SERVICE.type().commands().encode(new Work(micros)), 1));
+        }
+        long dueMs = machine.end();
+        leader.effects.forEach(effect -> machine.applyEffect(leader, ByteBuffer.wrap(effect)));
+        machine.endBatch();
+        return dueMs;
+    }
+
+    private List<Integer> sizesOfBatchesDueNow(TransactionalMachine<?, ?> machine) {
+        List<Integer> sizes = new ArrayList<>();
+        for (long dueMs = 0; dueMs == 0 && sizes.size() < 100; ) {
+            dueMs = runBatch(machine, 0, 0);
+            sizes.add(leader.effects.size());
+        }
+        return sizes;
+    }
+
+    @Test
+    void rowsThatAreDueTogetherShareBatches() {
+        assertThat(sizesOfBatchesDueNow(withRows(1))).containsExactly(1_024, 1_024, 952);
+        assertThat(handled).isEqualTo(ROWS);
+    }
+
+    @Test
+    void computedDeadlinesWithOneTimeShareBatches() {
+        var machine = machineOf(handlers()
+                .onDeadline(
+                        tx -> tx.scan(DUE).first().isPresent() ? Long.valueOf(0) : null,
+                        (tx, context) -> tx.remove(
+                                DUE, tx.scan(DUE).first().orElseThrow().getKey())));
+
+        assertThat(sizesOfBatchesDueNow(machine)).containsExactly(1_024, 1_024, 952);
+    }
+
+    @Test
+    void handlerThatChangesRowsButLeavesItsDeadlineDueIsSlowedDown() {
+        var machine = machineOf(
+                handlers().onDeadline(tx -> 0L, (tx, context) -> tx.update(COUNTS, "runs", 0L, runs -> runs + 1)));
+
+        assertThat(sizesOfBatchesDueNow(machine)).hasSize(49);
+        assertThat(runBatch(machine, 0, 0)).isEqualTo(20);
+        assertThat(leader.effects).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100000, 100, 500", "1000, 200000, 1", "5000, 5000, 10"})
+    void deadlinesAndCommandsEachGetHalfOfTheTime(long deadlineMicros, long commandMicros, int commandsPerBatch) {
+        var machine = withRows(deadlineMicros);
+
+        for (int batch = 0; batch < 12; batch++) {
+            runBatch(machine, commandsPerBatch, commandMicros);
+        }
+
+        assertThat((double) deadlineNanos / (deadlineNanos + commandNanos)).isBetween(0.4, 0.6);
+    }
+
+    @Test
+    void slowDeadlinesWaitForALoneCallerOnlyWhileItKeepsCalling() {
+        var machine = withRows(100_000);
+        runBatch(machine, 0, 0);
+
+        for (int call = 0; call < 50; call++) {
+            assertThat(runBatch(machine, 1, 100))
+                    .as("the next batch without a command")
+                    .isPositive();
+        }
+
+        assertThat(handled).isEqualTo(1);
+        runBatch(machine, 0, 0);
+        assertThat(handled).isEqualTo(2);
+    }
+}
