@@ -65,6 +65,7 @@ nav:
       - reference/members.md
       - reference/clients.md
       - reference/services.md
+      - reference/slow-calls.md
       - reference/state-machines.md
       - reference/halts.md
       - reference/divergence.md

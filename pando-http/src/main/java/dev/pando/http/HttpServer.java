@@ -79,6 +79,7 @@ public final class HttpServer implements AutoCloseable {
     private static final long IDLE_MS = 30_000;
 
     private static final long KEEP_ALIVE_MS = 1_000;
+    private static final long CALL_CHECK_MS = 100;
 
     /** Timeout for idle connections during shutdown. */
     private static final long SHUTDOWN_IDLE_MS = 50;
@@ -279,10 +280,18 @@ public final class HttpServer implements AutoCloseable {
         resources.followers().keepAlive();
         resources.followers().recheck();
         tokens.reloadInBackground();
-        resources.limits().failExpired();
+        checkCalls(KEEP_ALIVE_MS / CALL_CHECK_MS);
         api.tick();
         connections.closeIdle();
         resources.scheduler().schedule(this::keepAlive, KEEP_ALIVE_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Checks the calls in flight several times until the next keep-alive, so that an idle server sleeps. */
+    private void checkCalls(long times) {
+        resources.limits().failExpired();
+        if (times > 1 && !resources.limits().isEmpty()) {
+            resources.scheduler().schedule(() -> checkCalls(times - 1), CALL_CHECK_MS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Closes the server on a new thread, because a server thread would wait for itself to stop. */

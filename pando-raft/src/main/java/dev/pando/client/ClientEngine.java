@@ -153,6 +153,12 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     /** Queues an append. The caller must already have acquired capacity for it from the limiter. */
     void submit(ClientAppend append) {
+        submit(append, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #submit(ClientAppend)}, for a caller that waits for at most this long. */
+    void submit(ClientAppend append, long timeoutNanos) {
+        appender.startCall(append, timeoutNanos);
         if (!batcher.add(append)) {
             failUnsent(append, Objects.requireNonNull(closed));
         }

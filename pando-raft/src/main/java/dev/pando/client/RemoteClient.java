@@ -144,7 +144,7 @@ public final class RemoteClient implements PandoClient {
     private <T> T submit(ClientAppend append, CompletableFuture<T> result, long timeoutNanos) {
         long deadline = System.nanoTime() + timeoutNanos;
         acquireCapacity(append, timeoutNanos);
-        engine.submit(append);
+        engine.submit(append, deadline - System.nanoTime());
         try {
             return result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import dev.pando.internal.service.TimedCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,7 +20,7 @@ final class Futures {
             Supplier<CompletableFuture<T>> start, Function<T, R> conversion) {
         try {
             CompletableFuture<T> call = start.get();
-            CompletableFuture<R> result = call.newIncompleteFuture();
+            CompletableFuture<R> result = newResultOf(call);
             onValue(call, result, value -> result.complete(conversion.apply(value)));
             onEnd(result, () -> cancelIfPending(call));
             return result;
@@ -34,7 +35,7 @@ final class Futures {
      */
     static <T> CompletableFuture<T> recover(
             CompletableFuture<T> call, Function<Throwable, CompletableFuture<T>> fallback) {
-        CompletableFuture<T> result = call.newIncompleteFuture();
+        CompletableFuture<T> result = newResultOf(call);
         onEnd(result, () -> cancelIfPending(call));
         CompletableFuture<?> unused = call.whenComplete((value, failure) -> {
             if (failure == null) {
@@ -46,6 +47,11 @@ final class Futures {
             onEnd(result, () -> cancelIfPending(next));
         });
         return result;
+    }
+
+    /** A timeout that the caller sets on a command's result must reach the leader. */
+    private static <R extends @Nullable Object> CompletableFuture<R> newResultOf(CompletableFuture<?> call) {
+        return call instanceof TimedCall.Source command ? command.newResult() : call.newIncompleteFuture();
     }
 
     private static void cancelIfPending(CompletableFuture<?> call) {

@@ -28,6 +28,11 @@ public interface ServiceClient {
 
     <R extends @Nullable Object> R submit(Command<R> command, Duration timeout);
 
+    /**
+     * Like {@link #submit}, without blocking and without a timeout. To set one that the leader knows of, call {@link
+     * CompletableFuture#orTimeout} on the result. A transactional service does not start a command after that timeout,
+     * or after the result is cancelled.
+     */
     <R extends @Nullable Object> CompletableFuture<R> submitAsync(Command<R> command);
 
     /**

@@ -45,6 +45,11 @@ public record ServerContext(
         return limits.within(future);
     }
 
+    /** See {@link RequestTimeouts#command}. */
+    public <T> CompletableFuture<T> command(Exchange exchange, CompletableFuture<T> future, long clientTimeoutMs) {
+        return limits.command(exchange, future, clientTimeoutMs);
+    }
+
     /** See {@link RequestTimeouts#read}. */
     public <T> CompletableFuture<T> read(Exchange exchange, CompletableFuture<T> future) {
         return limits.read(exchange, future);

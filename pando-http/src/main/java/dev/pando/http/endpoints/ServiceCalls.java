@@ -23,6 +23,9 @@ import java.util.function.Function;
 
 /** The routes that run one service's commands and queries. Thread-safe. */
 final class ServiceCalls {
+    /** The parameter in which a command's caller says how long it waits. */
+    static final String TIMEOUT = "timeoutMs";
+
     private static final long DEFAULT_WAIT_MS = 30_000;
     private static final long MAX_WAIT_MS = 3_600_000;
 
@@ -44,7 +47,7 @@ final class ServiceCalls {
         String path = ServicePaths.of(service, request);
         Rule rule = Rule.onService(request.role(), service.name());
         if (request.kind() == JsonService.Kind.COMMAND) {
-            return new Route("POST", path, rule, List.of(), exchange -> submit(exchange, request)).numbered();
+            return new Route("POST", path, rule, List.of(TIMEOUT), exchange -> submit(exchange, request)).numbered();
         }
         // A query ignores the Idempotency-Key that some clients add to every POST.
         return new Route("POST", path, rule, ServiceEndpoints.QUERY_PARAMETERS, exchange -> read(exchange, request))
@@ -76,7 +79,8 @@ final class ServiceCalls {
                 .map(Utf8::ofHeader)
                 .map(ServiceCalls::unquote)
                 .orElse(null);
-        return withJson(exchange, command, json -> context.within(calls.submit(command, json, key)));
+        long waitMs = exchange.queryNumber(TIMEOUT, 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
+        return withJson(exchange, command, json -> context.command(exchange, calls.submit(command, json, key), waitMs));
     }
 
     /** Removes the quotes around an entity tag, or around an Idempotency-Key in the form that its specification has. */

@@ -49,7 +49,7 @@ final class ServiceEndpoints {
                 Route.guarded("GET", "/services/{name}/tables", this::listTables, "consistency"),
                 Route.guarded("POST", "/services/{name}/rows", this::readRows, "consistency"),
                 Route.guarded("POST", "/services/{name}/sql", this::runSql, "consistency"),
-                Route.guarded("POST", ServicePaths.ANY_COMMAND, this::rejectUnknown)
+                Route.guarded("POST", ServicePaths.ANY_COMMAND, this::rejectUnknown, ServiceCalls.TIMEOUT)
                         .numbered(),
                 Route.guarded("POST", ServicePaths.ANY_QUERY, this::rejectUnknown, ofQuery)
                         .numbered()));

@@ -82,6 +82,8 @@ public final class ProblemException extends RuntimeException {
             return Problem.STALE_ROSTER;
         } else if (failure instanceof AccessDeniedException) {
             return Problem.ACCESS_DENIED;
+        } else if (failure instanceof NotDoneException && failure.getCause() instanceof OverloadedException) {
+            return Problem.OVERLOADED;
         } else if (failure instanceof NotDoneException) {
             return Problem.NOT_DONE;
         } else if (failure instanceof NoLeaderException) {

@@ -3,18 +3,20 @@ package dev.pando.http.request;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
+import dev.pando.internal.service.TimedCall;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Applies a timeout to the calls that HTTP requests make to the member. One periodic scan checks all calls, because a
  * timer per request would wake a thread for each. Thread-safe.
  */
 public final class RequestTimeouts {
-    /** Spares quick reads, because a client that has only closed its sending side looks disconnected too. */
+    /** Spares quick calls, because a client that has only closed its sending side looks disconnected too. */
     private static final long PROBE_AFTER_NANOS = 1_000_000_000;
 
     private final long timeoutMs;
@@ -25,9 +27,12 @@ public final class RequestTimeouts {
     private static final class InFlight {
         private final CompletableFuture<?> future;
         private final BooleanSupplier isAbandoned;
+        private final Consumer<CompletableFuture<?>> onAbandoned;
         private final long beganNanos = System.nanoTime();
 
-        private InFlight(CompletableFuture<?> future, BooleanSupplier isAbandoned) {
+        private InFlight(
+                CompletableFuture<?> future, BooleanSupplier isAbandoned, Consumer<CompletableFuture<?>> onAbandoned) {
+            this.onAbandoned = onAbandoned;
             this.isAbandoned = isAbandoned;
             this.future = future;
         }
@@ -46,17 +51,36 @@ public final class RequestTimeouts {
      * only if it has not started; otherwise it may still take effect.
      */
     public <T> CompletableFuture<T> within(CompletableFuture<T> future) {
-        return track(future, () -> false);
+        return track(future, () -> false, limited -> {});
     }
 
     /** Like {@link #within}, for a read, which is also cancelled if its client disconnects. */
     public <T> CompletableFuture<T> read(Exchange exchange, CompletableFuture<T> future) {
-        return track(future, exchange::isDisconnected);
+        return track(future, exchange::isDisconnected, RequestTimeouts::failRead);
     }
 
-    private <T> CompletableFuture<T> track(CompletableFuture<T> future, BooleanSupplier isAbandoned) {
+    /**
+     * Like {@link #within}, for a service's command, which is not run if its client disconnects before it starts. A
+     * command that has started keeps its response, because the client may have closed only its sending side.
+     */
+    public <T> CompletableFuture<T> command(Exchange exchange, CompletableFuture<T> future, long clientTimeoutMs) {
+        if (!(future instanceof TimedCall command)) {
+            return within(future);
+        }
+        command.limitTo(TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs, clientTimeoutMs)));
+        command.allowReordering();
+        return track(future, exchange::isDisconnected, limited -> command.giveUp());
+    }
+
+    private static void failRead(CompletableFuture<?> read) {
+        read.completeExceptionally(
+                new ProblemException(Problem.NOT_DONE, "The client closed its connection, which ended the read."));
+    }
+
+    private <T> CompletableFuture<T> track(
+            CompletableFuture<T> future, BooleanSupplier isAbandoned, Consumer<CompletableFuture<?>> onAbandoned) {
         CompletableFuture<T> limited = future.copy();
-        InFlight call = new InFlight(limited, isAbandoned);
+        InFlight call = new InFlight(limited, isAbandoned, onAbandoned);
         all.add(call);
         CompletableFuture<?> unused = limited.whenComplete((value, failure) -> {
             all.remove(call);
@@ -65,7 +89,11 @@ public final class RequestTimeouts {
         return limited;
     }
 
-    /** Fails the calls that have timed out, and the reads whose client has gone. Called periodically. */
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** Fails the calls that have timed out, and ends those whose client has gone. Called periodically. */
     public void failExpired() {
         long now = System.nanoTime();
         all.forEach(each -> {
@@ -73,16 +101,15 @@ public final class RequestTimeouts {
                 each.future.completeExceptionally(new OutcomeUnknownException("The request timed out after "
                         + timeoutMs / 1_000 + " s. It may have taken effect, or may still do so."));
             } else if (now - each.beganNanos >= PROBE_AFTER_NANOS) {
-                failIfAbandoned(each);
+                endIfAbandoned(each);
             }
         });
     }
 
-    private static void failIfAbandoned(InFlight call) {
+    private static void endIfAbandoned(InFlight call) {
         boolean isAbandoned = call.isAbandoned.getAsBoolean();
         if (isAbandoned) {
-            call.future.completeExceptionally(
-                    new ProblemException(Problem.NOT_DONE, "The client closed its connection, which ended the read."));
+            call.onAbandoned.accept(call.future);
         }
     }
 }

@@ -86,6 +86,12 @@ final class AppendSession {
         link.send(new Packet.Append(id, openedIndex, 0, false, 0, List.of()));
     }
 
+    void sendTimeouts(Packet.Append.Timeouts timeouts) {
+        if (isOpen() && supports(FeatureLevel.CALL_TIMEOUTS)) {
+            link.send(new Packet.Append(id, openedIndex, 0, false, 0, List.of(), null, timeouts));
+        }
+    }
+
     /** Asks the cluster once to end the session. Returns false if no request was sent. */
     boolean sendClose() {
         return isOpen()

@@ -9,12 +9,13 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.internal.command.CallShedder;
+import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.internal.command.PacedWindow;
 import dev.pando.internal.command.ResultChunks;
 import dev.pando.internal.command.SendQueue;
-import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
@@ -59,7 +60,10 @@ public final class ClientAppender {
     private final HaltFailover halts;
     private final BiConsumer<Consumer<Packet.StatusReply>, Consumer<RaftException>> levelFetcher;
     private final CommandLimit commands = new CommandLimit();
-    private final PacedWindow pace = new PacedWindow();
+
+    /** Paces the commands of all services, because a client does not know which of them are transactional. */
+    private final PacedWindow pace = new PacedWindow(MAX_IN_FLIGHT);
+
     private final ResultChunks chunks = new ResultChunks();
 
     /** Appends that have no sequence number yet. */
@@ -77,11 +81,7 @@ public final class ClientAppender {
     /** A command that needs more than this waits for a new reading. */
     private final KnownVersions known = new KnownVersions();
 
-    /**
-     * Whether the client has used a state machine other than a service, and so may hold a lock. It then paces the
-     * commands of all services, because it does not know which of them are transactional.
-     */
-    private boolean mayHoldLock;
+    private final CallShedder<ClientAppend> shedder;
 
     private boolean isFetchingLevel;
     private boolean isHoldingNewAppends;
@@ -111,6 +111,7 @@ public final class ClientAppender {
         this.session = new AppendSession(loop, link, random, requestIds, ttlMs);
         this.pacer = new RetryPacer(loop, link, random, this::rewind, this::proceed);
         this.halts = new HaltFailover(loop, link);
+        this.shedder = new CallShedder<>(loop, window, new Backlog());
         this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
             public void renew(boolean isRetry) {
@@ -148,13 +149,39 @@ public final class ClientAppender {
             pacer.becameBusy();
             commands.becameBusy(loop.nanoTime());
         }
-        mayHoldLock = mayHoldLock || !isForService(append);
+        if (isForService(append)) {
+            shedder.queued();
+        } else {
+            pace.lowerMaximum(PacedWindow.MAX_COMMANDS); // the client may hold a lock
+        }
         waiting.add(append);
     }
 
+    /** See {@link CallShedder#start}. Called on the caller's thread. */
+    public void startCall(ClientAppend append, long timeoutNanos) {
+        shedder.start(append, timeoutNanos);
+    }
+
+    private final class Backlog implements CallShedder.Sender<ClientAppend> {
+        @Override
+        public SendQueue<ClientAppend> unsent() {
+            return waiting;
+        }
+
+        @Override
+        public void reject(List<ClientAppend> rejected, String reason) {
+            rejected.forEach(append -> failUnsent(append, CommandOutcome.failureFor(reason)));
+            completer.flush();
+        }
+
+        @Override
+        public void update(Packet.Append.Timeouts timeouts) {
+            session.sendTimeouts(timeouts);
+        }
+    }
+
     private static boolean isForService(@Nullable ClientAppend append) {
-        return append instanceof ClientCommand<?> command
-                && MachineKinds.isService(MachineKinds.forCalls(command.target().kind()));
+        return append != null && append.times() != null;
     }
 
     public boolean hasAppendsInFlight() {
@@ -243,7 +270,7 @@ public final class ClientAppender {
                 settleIfOver();
                 return;
             }
-            if (!link.gather(session.supports(FeatureLevel.MACHINE_TARGETS) ? packet : withoutTarget(packet))) {
+            if (!link.gather(atMembersLevel(packet))) {
                 pacer.backOff(QUEUE_FULL_RETRY_NANOS, this::proceed);
                 return;
             }
@@ -271,7 +298,10 @@ public final class ClientAppender {
                 : MAX_PACKETS_IN_FLIGHT;
     }
 
-    private static Packet.Append withoutTarget(Packet.Append packet) {
+    private Packet.Append atMembersLevel(Packet.Append packet) {
+        if (session.supports(FeatureLevel.MACHINE_TARGETS)) {
+            return session.supports(FeatureLevel.CALL_TIMEOUTS) ? packet : CallTimes.withoutTimeouts(packet);
+        }
         return new Packet.Append(
                 packet.session(), packet.opened(), packet.firstSequence(), false, packet.machine(), packet.payloads());
     }
@@ -364,10 +394,13 @@ public final class ClientAppender {
             haltReason = "";
         }
         window.remove(sequence);
+        RaftException failure = halt != null ? halt : append.notDoneIn(outcome);
         if (isForService(append)) {
             pace.completed();
         }
-        RaftException failure = halt != null ? halt : append.notDoneIn(outcome);
+        if (isForService(append) && failure == null) {
+            shedder.completed(1);
+        }
         if (failure != null) {
             completer.fail(append, failure);
         } else if (outcome.length > 0 && append instanceof ClientCommand<?> command) {
@@ -491,7 +524,7 @@ public final class ClientAppender {
             }
             return false;
         }
-        if (mayHoldLock && isForService(next)) {
+        if (isForService(next)) {
             boolean isAdmitted = pace.admits(window.size(), loop.nanoTime());
             if (!isAdmitted) {
                 return false;
@@ -575,9 +608,14 @@ public final class ClientAppender {
 
     private void failWaiting(String why, Function<String, RaftException> notDone) {
         for (ClientAppend append = waiting.poll(); append != null; append = waiting.poll()) {
-            if (append.withdraw()) {
-                completer.fail(append, notDone.apply(why));
-            }
+            failUnsent(append, notDone.apply(why));
+        }
+    }
+
+    private void failUnsent(ClientAppend append, RaftException failure) {
+        boolean isWithdrawn = append.withdraw();
+        if (isWithdrawn) {
+            completer.fail(append, failure);
         }
     }
 }

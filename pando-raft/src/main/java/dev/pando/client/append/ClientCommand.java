@@ -3,11 +3,15 @@ package dev.pando.client.append;
 import dev.pando.MachineType;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.Commands;
+import dev.pando.internal.command.TimedFuture;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A state machine command that a client is submitting, with the future of its result. */
 public final class ClientCommand<R> extends ClientAppend {
@@ -18,23 +22,26 @@ public final class ClientCommand<R> extends ClientAppend {
     private final int caller = (int) Thread.currentThread().getId();
     private final Function<byte[], R> decoder;
     private final CompletableFuture<R> result;
+    private final @Nullable CallTimes times;
 
     /** What all of a client's commands for one state machine share. */
     public static final class Target<C, R> {
         private final MachineType<C, R> type;
         private final int id;
         private final Packet.MachineRef ref;
+        private final boolean isService;
         private final Function<byte[], R> decoder = this::decode;
 
         public Target(MachineType<C, R> type) {
             this.type = type;
             this.id = type.id();
+            this.isService = MachineKinds.isService(MachineKinds.forCalls(type.kind()));
             this.ref = new Packet.MachineRef(type.name(), type.kind());
         }
 
         /** Creates a command whose future is exposed to the caller, and completes with the decoded result. */
         public ClientCommand<R> shared(C command, BlockingGuard guard) {
-            return new ClientCommand<>(this, command, false, decoder, guard.newFuture());
+            return new ClientCommand<>(this, command, false, decoder, guard);
         }
 
         /**
@@ -42,7 +49,7 @@ public final class ClientCommand<R> extends ClientAppend {
          * {@link #decode}, so that the application's codec does not run on the client's event loop.
          */
         public ClientCommand<byte[]> blocking(C command) {
-            return new ClientCommand<>(this, command, true, Function.identity(), new CompletableFuture<>());
+            return new ClientCommand<>(this, command, true, Function.identity(), BlockingGuard.NONE);
         }
 
         /** Decodes a command's result, or throws the command's rejection. */
@@ -52,11 +59,7 @@ public final class ClientCommand<R> extends ClientAppend {
     }
 
     private <C> ClientCommand(
-            Target<C, ?> target,
-            C command,
-            boolean isPrivate,
-            Function<byte[], R> decoder,
-            CompletableFuture<R> result) {
+            Target<C, ?> target, C command, boolean isPrivate, Function<byte[], R> decoder, BlockingGuard guard) {
         super(Commands.encode(target.type, command), isPrivate);
         this.target = target;
         // The leader decides on higher levels, because it raises them on demand.
@@ -64,7 +67,13 @@ public final class ClientCommand<R> extends ClientAppend {
         this.requiredVersion = target.type.commands().requiredVersion(command);
         this.isUrgent = target.type.commands().isUrgent(command);
         this.decoder = decoder;
-        this.result = result;
+        this.times = target.isService ? new CallTimes() : null;
+        this.result = times == null ? guard.newFuture() : new TimedFuture<>(guard, times);
+    }
+
+    @Override
+    public @Nullable CallTimes times() {
+        return times;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.pando.HandlerFailedException;
 import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.OverloadedException;
 import dev.pando.QuotaExceededException;
 import dev.pando.RaftException;
 import dev.pando.internal.Failures;
@@ -105,8 +106,15 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
     /** Returns the rejection that an encoded outcome reports, if the command did not enter the log; otherwise null. */
     public static @Nullable RaftException notDoneIn(byte[] encoded) {
         return encoded.length > 0 && encoded[0] == NOT_DONE
-                ? OversizedPayloads.failureFor(new String(encoded, 1, encoded.length - 1, UTF_8))
+                ? failureFor(new String(encoded, 1, encoded.length - 1, UTF_8))
                 : null;
+    }
+
+    /** Returns the failure of a command that was rejected before it entered the log. */
+    public static RaftException failureFor(String reason) {
+        return reason.startsWith(RejectionMarks.OVERLOAD)
+                ? new NotDoneException(reason, new OverloadedException(reason))
+                : OversizedPayloads.failureFor(reason);
     }
 
     /** Returns a final outcome as protocol level 1 encodes it, which knows only the state machine's own rejections. */
@@ -168,7 +176,7 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
             if (reason.startsWith(RejectionMarks.QUOTA)) {
                 throw new QuotaExceededException(reason.substring(RejectionMarks.QUOTA.length()));
             }
-            throw isNotDone ? OversizedPayloads.failureFor(reason) : new CommandRejectedException(reason);
+            throw isNotDone ? failureFor(reason) : new CommandRejectedException(reason);
         }
         return result;
     }

@@ -1,7 +1,9 @@
 package dev.pando.internal.command;
 
 import dev.pando.transport.Packet;
+import dev.pando.transport.Packet.Append.Timeouts;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -60,6 +62,11 @@ public final class InflightWindow<T extends InflightWindow.Item> {
         /** Identifies the thread that submitted the command. Two threads may have the same value. */
         default int caller() {
             return 0;
+        }
+
+        /** Returns null unless this is a service's command. */
+        default @Nullable CallTimes times() {
+            return null;
         }
 
         /** Marks the append as sent. Returns false if it was withdrawn and must not get a sequence number. */
@@ -162,8 +169,22 @@ public final class InflightWindow<T extends InflightWindow.Item> {
             payloads.add(payload);
             append = getOrAssign(cursor + payloads.size(), queue);
         }
-        Packet.Append packet = new Packet.Append(session, openedIndex, cursor, false, machine, payloads, target);
+        Packet.Append packet = new Packet.Append(
+                session, openedIndex, cursor, false, machine, payloads, target, timeoutsFromCursor(payloads.size()));
         return isDenied ? Placeholders.replacing(packet) : packet;
+    }
+
+    /** Returns null if no caller of the next appends, which all have one target, has stated a timeout or given up. */
+    private @Nullable Timeouts timeoutsFromCursor(int count) {
+        if (Objects.requireNonNull(get(cursor)).times() == null) {
+            return null;
+        }
+        List<Integer> remainingMs = new ArrayList<>(count);
+        for (long sequence = cursor; sequence < cursor + count; sequence++) {
+            CallTimes times = Objects.requireNonNull(get(sequence)).times();
+            remainingMs.add(times == null ? Timeouts.NONE : times.remainingMs());
+        }
+        return Collections.min(remainingMs) == Timeouts.NONE ? null : new Timeouts(cursor, remainingMs);
     }
 
     /** Whether a packet may hold so many payloads of this total size. A single payload may exceed the limit. */

@@ -2,10 +2,14 @@ package dev.pando.internal.command;
 
 import java.util.AbstractQueue;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +104,20 @@ public final class SendQueue<T extends InflightWindow.Item> extends AbstractQueu
     @Override
     public int size() {
         return front.size() + ordinary.size();
+    }
+
+    /** Sorts some of the ordinary appends among the places that they hold. The others stay where they are. */
+    public void sort(Predicate<? super T> isMovable, Comparator<? super T> order) {
+        List<T> all = new ArrayList<>(ordinary);
+        int[] places = IntStream.range(0, all.size())
+                .filter(place -> isMovable.test(all.get(place)))
+                .toArray();
+        List<T> sorted = IntStream.of(places).mapToObj(all::get).sorted(order).toList();
+        for (int i = 0; i < places.length; i++) {
+            all.set(places[i], sorted.get(i));
+        }
+        ordinary.clear();
+        ordinary.addAll(all);
     }
 
     /** Takes linear time, unlike removal through the iterator. */

@@ -5,12 +5,15 @@ package dev.pando.internal.format;
  * code, so these kinds travel as part of the message. The code that writes a message and the code that recognizes it
  * share the constant.
  *
- * <p>Clients of other releases recognize the first four phrases, so these must never change. Only the testkit recognizes
+ * <p>Clients of other releases recognize the first five phrases, so these must never change. Only the testkit recognizes
  * the others. Its simulated clients and operators use the released wire format, which has no type for these kinds.
  */
 public final class RejectionMarks {
     /** Starts the rejection of a command that would exceed a state machine's quota. */
     public static final String QUOTA = "Quota exceeded. ";
+
+    /** Starts the rejection of a command that has waited too long, or would have to. */
+    public static final String OVERLOAD = "The command was taken from the queue and not run, because ";
 
     /** Ends the encoded rejection of a command whose handler has failed. Callers since 0.7 do not see it. */
     public static final String HANDLER_FAILED = " (handler failure)";

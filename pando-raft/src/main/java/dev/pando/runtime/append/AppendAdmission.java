@@ -119,6 +119,8 @@ final class AppendAdmission implements EvaluationQueue.Admission {
             rejectUnknownSession(append, reject);
         } else if (!Objects.equals(session.owner(), sender)) {
             reject.accept(rejection(append, invalid("The session belongs to another member or client."), 0));
+        } else if (isRenewal(append) && append.timeouts() != null) {
+            updateTimeouts(append);
         } else if (isRenewal(append)) {
             renew(append, session, reject);
         } else if (alone != null && !mayBlockSkip(session)) { // the session may be restored from a backup
@@ -147,6 +149,12 @@ final class AppendAdmission implements EvaluationQueue.Admission {
 
     static boolean isRenewal(Append append) {
         return append.payloads().isEmpty();
+    }
+
+    private void updateTimeouts(Append update) {
+        if (evaluations != null) {
+            evaluations.updateTimeouts(update);
+        }
     }
 
     /** Renews a client's session. Members' sessions do not expire. */
@@ -296,6 +304,11 @@ final class AppendAdmission implements EvaluationQueue.Admission {
     public @Nullable Session sessionToEvaluate(Append append) {
         Session session = sessionOf(append, refresh(Objects.requireNonNull(latestSessions)));
         return session != null && mayEvaluate(append.machine(), append.target(), session.owner()) ? session : null;
+    }
+
+    @Override
+    public boolean isUrgent(Append append) {
+        return append.payloads().stream().anyMatch(payload -> validator.isUrgent(append.machine(), payload));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.limit.OversizedPayloads;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
@@ -122,10 +123,17 @@ public final class AppendRouter {
         Runnable onAppended = () -> awaitedIndexes.put(sender, node.core().lastIndex());
         MemberId owner = append.forwarded() ? null : sender;
         inNextBatch(append, () -> {
-            admission.propose(
-                    new ReceivedAppend(append, owner, rejection -> node.respond(connection, rejection), onAppended));
+            admission.propose(received(append, owner, rejection -> node.respond(connection, rejection), onAppended));
             onAppended.run();
         });
+    }
+
+    private ReceivedAppend received(
+            Packet.Append append,
+            @Nullable MemberId sender,
+            Consumer<Packet.AppendRefused> reject,
+            Runnable onAppended) {
+        return new ReceivedAppend(append, node.loop().nanoTime(), sender, reject, onAppended);
     }
 
     private void inNextBatch(Packet.Append append, Runnable proposal) {
@@ -173,23 +181,30 @@ public final class AppendRouter {
                 true,
                 append.machine(),
                 append.payloads(),
-                target);
+                target,
+                append.timeouts());
     }
 
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {
         if (node.isLeader()) {
-            inNextBatch(append, () -> admission.propose(new ReceivedAppend(append, sender, reject, () -> {})));
+            inNextBatch(append, () -> admission.propose(received(append, sender, reject, () -> {})));
         } else if (isTooLargeForLeader(append)) {
             int bytes = append.payloads().get(0).length; // so large a payload is alone in its packet
             String why = OversizedPayloads.reason(bytes, node.entryLimit().forCalls());
             reject.accept(AppendAdmission.rejection(append, Rejections.invalid(why), append.firstSequence()));
         } else if (isLinkToLeaderBusy() && inTransit.contains(append)) {
             return; // the sender retries again if the first copy has no effect
-        } else if (node.sendToLeader(append)) {
+        } else if (node.sendToLeader(atLeadersLevel(append))) {
             inTransit.add(append);
         } else {
             reject.accept(AppendAdmission.rejection(append, node.rejections().noLeader(), 0));
         }
+    }
+
+    private Packet.Append atLeadersLevel(Packet.Append append) {
+        MemberId leader = node.core().leader();
+        boolean isKnown = leader != null && peers.level(leader) >= FeatureLevel.CALL_TIMEOUTS;
+        return isKnown ? append : CallTimes.withoutTimeouts(append);
     }
 
     private boolean isTooLargeForLeader(Packet.Append append) {

@@ -30,10 +30,20 @@ public final class EvaluationBatch {
     /** What {@link Evaluator#end} has returned, by state machine. Empty if the batch could not be evaluated. */
     public final Map<Integer, Long> dueMs = new TreeMap<>();
 
+    /** How many of the {@link #commands} have a result, and how many of those were passed to their state machine. */
+    public int decidedCommands;
+
+    public int evaluatedCommands;
+
     private volatile boolean isCancelled;
 
     /** One payload of a caller's append. */
-    public record Command(Packet.Append append, long sequence) {
+    public record Command(Packet.Append append, long sequence, CallerDeadlines deadlines) {
+        /** Returns why the command is no longer worth running; null if it is. */
+        public @Nullable String rejection(long nowNanos) {
+            return deadlines.rejection(sequence, nowNanos);
+        }
+
         public byte[] payload() {
             return append.payloads().get((int) (sequence - append.firstSequence()));
         }

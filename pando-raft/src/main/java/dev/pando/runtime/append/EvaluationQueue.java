@@ -37,8 +37,12 @@ final class EvaluationQueue {
     private final EffectSource source;
     private final SessionLines lines;
     private final ReturningCallers returning;
+    private final BacklogSweep sweep = new BacklogSweep();
 
-    /** The log has no effect after this index. */
+    /** The value of {@link SessionLines#urgentDepartures} when all sessions last had a batch. */
+    private long urgentDepartures;
+
+    /** The log has no effect after this index, and no urgent command that has waited here. */
     private long lastEffectIndex;
 
     /** Null between batches. */
@@ -54,6 +58,9 @@ final class EvaluationQueue {
 
         /** Returns the session of an append whose commands may be evaluated and appended; otherwise null. */
         @Nullable Session sessionToEvaluate(Append append);
+
+        /** Returns whether an append that needs no evaluation has an urgent command, such as a lock's renewal. */
+        boolean isUrgent(Append append);
 
         /** Returns whether a state machine's migrations and deadlines may be evaluated and appended. */
         boolean mayEvaluate(int machine);
@@ -88,6 +95,7 @@ final class EvaluationQueue {
         batch = null;
         lines.clear();
         returning.clear();
+        sweep.reset();
         machines.makeAllDue();
         source.leaderChanged();
     }
@@ -113,6 +121,7 @@ final class EvaluationQueue {
         Append append = request.append();
         long next = lines.nextSequence(session);
         if (request.endSequence() <= next) {
+            updateTimeouts(append);
             return; // a retry, whose sender gets the outcomes of the first transmission
         }
         if (append.firstSequence() > next) {
@@ -120,11 +129,21 @@ final class EvaluationQueue {
         } else if (!lines.hasCapacityFor(append)) {
             request.reject(AppendAdmission.rejection(append, AppendAdmission.OVERLOADED, next));
         } else {
+            request.isUrgent = !machines.contains(append.machine()) && admission.isUrgent(append);
             lines.add(request);
             returning.arrived(append.payloads().size());
             if (batch == null) {
                 startBatch();
             }
+        }
+    }
+
+    /** Shortens the timeouts of a session's waiting commands to those that an append states. */
+    void updateTimeouts(Append update) {
+        Append.Timeouts timeouts = update.timeouts();
+        if (timeouts != null && lines.has(update.session())) {
+            long nowNanos = node.loop().nanoTime();
+            lines.of(update.session()).forEach(request -> request.deadlines().shorten(timeouts, nowNanos));
         }
     }
 
@@ -177,30 +196,94 @@ final class EvaluationQueue {
         for (int machine : machines.due(admission::mayEvaluate)) {
             next.machines.put(machine, machines.basisOf(machine));
         }
-        for (long id : lines.sessions()) {
-            if (next.commands.size() >= MAX_BATCH_COMMANDS) {
-                return;
-            }
-            Session session = moveToCommand(id);
-            if (session != null) {
-                addCommands(session, next);
-            }
+        if (lines.isEmpty()) {
+            return;
+        }
+        long nowNanos = node.loop().nanoTime();
+        boolean isSweepDue = sweep.beginBatch(nowNanos);
+        List<List<Command>> bySession = waitingCommands(isSweepDue ? Integer.MAX_VALUE : MAX_BATCH_COMMANDS);
+        if (isSweepDue) {
+            sweep.markLate(bySession, nowNanos);
+        }
+        List<Command> urgent = commandsBeforeUrgentRequest();
+        next.commands.addAll(urgent.isEmpty() ? rejectionsFirst(bySession, nowNanos) : urgent);
+        for (Command command : next.commands) {
+            next.machines.computeIfAbsent(command.append().machine(), machines::basisOf);
         }
     }
 
+    /** Returns the commands of the sessions in the order of their turns, until there are enough. No list is empty. */
+    private List<List<Command>> waitingCommands(int enough) {
+        List<List<Command>> bySession = new ArrayList<>();
+        int count = 0;
+        for (long id : lines.sessions()) {
+            if (count >= enough) {
+                break;
+            }
+            List<Command> commands = commandsOf(id, /* endsAtUrgent= */ false);
+            if (!commands.isEmpty()) {
+                bySession.add(commands);
+                count += commands.size();
+            }
+        }
+        return bySession;
+    }
+
+    /**
+     * Returns the commands that hold up urgent requests, which get a batch to themselves. After such a request has
+     * left, all sessions get a batch, so that urgent commands cannot starve them.
+     */
+    private List<Command> commandsBeforeUrgentRequest() {
+        boolean isTurnOfAll = urgentDepartures != lines.urgentDepartures();
+        urgentDepartures = lines.urgentDepartures();
+        List<Command> commands = new ArrayList<>();
+        for (long id : isTurnOfAll ? List.<Long>of() : lines.urgentSessions()) {
+            if (commands.size() < MAX_BATCH_COMMANDS) {
+                commands.addAll(commandsOf(id, /* endsAtUrgent= */ true));
+            }
+        }
+        return commands;
+    }
+
+    /** Moves up the commands at the front of each line that need no handler, so that their callers need not wait. */
+    private static List<Command> rejectionsFirst(List<List<Command>> bySession, long nowNanos) {
+        List<Command> rejected = new ArrayList<>();
+        List<Command> others = new ArrayList<>();
+        for (List<Command> commands : bySession) {
+            int count = 0;
+            while (count < commands.size() && commands.get(count).rejection(nowNanos) != null) {
+                count++;
+            }
+            rejected.addAll(commands.subList(0, count));
+            if (others.size() < MAX_BATCH_COMMANDS) {
+                others.addAll(commands.subList(count, commands.size()));
+            }
+        }
+        rejected.addAll(others);
+        return rejected;
+    }
+
     /** Passes over appends for other state machines, which enter the log between the effects. */
-    private void addCommands(Session session, EvaluationBatch next) {
+    private List<Command> commandsOf(long id, boolean endsAtUrgent) {
+        Session session = moveToCommand(id);
+        if (session == null) {
+            return List.of();
+        }
+        List<Command> commands = new ArrayList<>();
         long sequence = session.lastSequence() + 1;
-        for (ReceivedAppend request : lines.of(session.id())) {
+        for (ReceivedAppend request : lines.of(id)) {
             Append append = request.append();
+            if (endsAtUrgent && request.isUrgent) {
+                break;
+            }
             if (admission.sessionToEvaluate(append) != null) {
-                next.machines.computeIfAbsent(append.machine(), machines::basisOf);
                 for (; sequence < request.endSequence(); sequence++) {
-                    next.commands.add(new Command(append, sequence));
+                    commands.add(new Command(append, sequence, request.deadlines()));
                 }
             }
             sequence = request.endSequence();
         }
+        return commands;
     }
 
     /**
@@ -216,6 +299,9 @@ final class EvaluationQueue {
             }
             lines.removeFirst(id);
             admission.decide(first);
+            if (first.isUrgent) {
+                lastEffectIndex = node.core().lastIndex(); // so that its result does not wait for the next handler
+            }
             first.onAppended().run();
         }
         return null;
@@ -238,7 +324,8 @@ final class EvaluationQueue {
                 machines.evaluated(machine, Objects.requireNonNull(evaluated.machines.get(machine)), dueMs));
         isEvaluated = true;
         int commands = evaluated.commands.size();
-        boolean wasFull = commands >= MAX_BATCH_COMMANDS || evaluated.results.size() < commands;
+        boolean wasFull = commands >= MAX_BATCH_COMMANDS || evaluated.decidedCommands < commands;
+        sweep.evaluated(evaluated.evaluatedCommands);
         returning.batchAppended(wasFull ? 0 : commands); // after a full batch, the next has no capacity for its callers
         advance();
     }
@@ -263,6 +350,9 @@ final class EvaluationQueue {
             if (session != null) {
                 afterAppend(session);
             }
+        }
+        if (lines.isEmpty()) {
+            sweep.reset();
         }
         batch = null;
     }

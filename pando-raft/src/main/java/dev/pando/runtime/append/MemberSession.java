@@ -10,6 +10,8 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.AppendBatcher;
+import dev.pando.internal.command.CallShedder;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.internal.command.PacedWindow;
 import dev.pando.internal.command.SendQueue;
@@ -41,7 +43,8 @@ public final class MemberSession {
 
     private final AppendBatcher<PendingAppend<?>> batcher;
     private final EventLoop loop;
-    private final PacedWindow pace = new PacedWindow();
+    private final PacedWindow pace = new PacedWindow(PacedWindow.MAX_COMMANDS);
+    private final CallShedder<PendingAppend<?>> shedder;
     private final Executor callbacks;
     private final int retryTicks;
     private final Precheck precheck;
@@ -153,6 +156,32 @@ public final class MemberSession {
         this.retryTicks = retryTicks;
         this.precheck = precheck;
         this.route = route;
+        this.shedder = new CallShedder<>(loop, window, new Backlog());
+    }
+
+    private final class Backlog implements CallShedder.Sender<PendingAppend<?>> {
+        @Override
+        public SendQueue<PendingAppend<?>> unsent() {
+            return unsent;
+        }
+
+        @Override
+        public void reject(List<PendingAppend<?>> rejected, String reason) {
+            rejected.forEach(PendingAppend::withdraw);
+            callbacks.execute(() -> rejected.forEach(append -> append.fail(CommandOutcome.failureFor(reason))));
+        }
+
+        @Override
+        public void update(Packet.Append.Timeouts timeouts) {
+            if (open && closeCause == null) {
+                route.send(new Packet.Append(session, openedIndex, 0, false, 0, List.of(), null, timeouts));
+            }
+        }
+    }
+
+    /** See {@link CallShedder#start}. Called on the caller's thread. */
+    public void startCall(PendingAppend<?> append, long timeoutNanos) {
+        shedder.start(append, timeoutNanos);
     }
 
     /** Returns the session id, or 0 before the first append. */
@@ -195,6 +224,9 @@ public final class MemberSession {
             if (problem == null || precheck.isLevelPending()) {
                 awaitsLevel |= problem != null;
                 unsent.add(append);
+                if (precheck.isEvaluated(append.machine())) {
+                    shedder.queued();
+                }
             } else if (append.withdraw()) {
                 complete(List.of(() -> append.fail(OversizedPayloads.failureFor(problem))));
             }
@@ -245,6 +277,9 @@ public final class MemberSession {
         PendingAppend<?>[] appends = new PendingAppend<?>[Math.min(run.size() - (int) alreadyApplied, window.size())];
         for (int i = 0; i < appends.length; i++) {
             appends[i] = removeFirst();
+        }
+        if (precheck.isEvaluated(first.machine())) { // unlike a rejection entry
+            shedder.completed(appends.length);
         }
         if (appends[0] instanceof PendingCommand) {
             commands.add(new CommittedCommands(session, sequence, index, appends));

@@ -4,13 +4,14 @@ import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.GuardedFuture;
+import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.InflightWindow;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
  * An append that the application made through this member and that has not completed yet. It is also the caller's
  * future: the calling thread creates it, and the node's loop sends it. It is the only object allocated per entry;
- * shared state lives elsewhere, so that it takes 32 bytes, or 40 for a command.
+ * shared state lives elsewhere, so that it takes 32 bytes, or 48 for a command.
  *
  * <p>However the append ends, it releases its bytes in {@link PendingBytesLimiter} exactly once, before the caller is
  * notified. A caller that appends again at once therefore finds the capacity free.
@@ -88,6 +89,14 @@ public abstract sealed class PendingAppend<T> extends GuardedFuture<T> implement
         return isWithdrawn;
     }
 
+    /** Keeps the leader from running a service's command that was sent. Called by any thread. */
+    public final void giveUp() {
+        CallTimes times = times();
+        if (times != null && !isDone()) {
+            times.giveUp();
+        }
+    }
+
     /** Moves a queued append to the phase, and returns the previous phase. */
     private int leaveQueue(int phase) {
         while (true) {
@@ -132,6 +141,7 @@ public abstract sealed class PendingAppend<T> extends GuardedFuture<T> implement
     @Override
     public final boolean cancel(boolean mayInterrupt) {
         releaseBytes();
+        giveUp();
         return super.cancel(mayInterrupt);
     }
 }

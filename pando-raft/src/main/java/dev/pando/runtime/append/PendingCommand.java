@@ -2,13 +2,20 @@ package dev.pando.runtime.append;
 
 import dev.pando.MachineType;
 import dev.pando.RaftException;
+import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.Commands;
+import dev.pando.internal.command.TimedFuture;
+import dev.pando.internal.format.MachineKinds;
+import dev.pando.internal.service.TimedCall;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link PendingAppend} of a state machine command. It completes with the command's result. */
-public final class PendingCommand<R> extends PendingAppend<R> {
+public final class PendingCommand<R> extends PendingAppend<R> implements TimedCall.Source {
     private final Target<?, R> target;
     private final boolean isUrgent;
+    private final @Nullable CallTimes times;
     private final int caller = (int) Thread.currentThread().getId();
 
     /** What all commands for one state machine of a member share. */
@@ -17,12 +24,14 @@ public final class PendingCommand<R> extends PendingAppend<R> {
         private final int id;
         private final PendingBytesLimiter limiter;
         private final boolean isCleanup;
+        private final boolean isService;
 
         /** @param isCleanup see {@link PendingAppend#isCleanup} */
         public Target(MachineType<C, R> type, PendingBytesLimiter limiter, boolean isCleanup) {
             this.isCleanup = isCleanup;
             this.type = type;
             this.id = type.id();
+            this.isService = MachineKinds.isService(MachineKinds.forCalls(type.kind()));
             this.limiter = limiter;
         }
 
@@ -36,6 +45,17 @@ public final class PendingCommand<R> extends PendingAppend<R> {
         super(payload);
         this.isUrgent = isUrgent;
         this.target = target;
+        this.times = target.isService ? new CallTimes() : null;
+    }
+
+    @Override
+    public @Nullable CallTimes times() {
+        return times;
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> newResult() {
+        return times == null ? guard().newFuture() : new TimedFuture<>(guard(), times);
     }
 
     @Override

@@ -19,8 +19,22 @@ final class ReceivedAppend {
     /** The sequence number after the last payload that the {@link EvaluationQueue} has appended; 0 if there is none. */
     private long acceptedEnd;
 
+    private final long arrivedNanos;
+
+    /** Created when it is first needed, because only a transactional service's commands do. */
+    private @Nullable CallerDeadlines deadlines;
+
+    /** Whether the append has an urgent command. Set only if it waits behind its session's other commands. */
+    boolean isUrgent;
+
     /** @param onAppended runs after payloads have entered the log from the {@link EvaluationQueue} */
-    ReceivedAppend(Append append, @Nullable MemberId sender, Consumer<AppendRefused> onRejected, Runnable onAppended) {
+    ReceivedAppend(
+            Append append,
+            long arrivedNanos,
+            @Nullable MemberId sender,
+            Consumer<AppendRefused> onRejected,
+            Runnable onAppended) {
+        this.arrivedNanos = arrivedNanos;
         this.append = append;
         this.sender = sender;
         this.onRejected = onRejected;
@@ -34,6 +48,13 @@ final class ReceivedAppend {
     /** Returns the member whose own session the append is in; null for a client. */
     @Nullable MemberId sender() {
         return sender;
+    }
+
+    CallerDeadlines deadlines() {
+        if (deadlines == null) {
+            deadlines = new CallerDeadlines(append, arrivedNanos);
+        }
+        return deadlines;
     }
 
     Runnable onAppended() {

@@ -24,7 +24,13 @@ final class SessionLines {
     /** By session id, in the order in which the sessions are served. No line is empty. */
     private final Map<Long, ArrayDeque<ReceivedAppend>> lines = new LinkedHashMap<>();
 
+    /** The sessions whose lines have an urgent request, in the order of arrival, and how many each has. */
+    private final Map<Long, Integer> urgentCounts = new LinkedHashMap<>();
+
     private long bytes;
+
+    /** How many urgent requests have left their lines. */
+    private long urgentDepartures;
 
     SessionLines(BudgetShare budget) {
         this.budget = budget;
@@ -42,6 +48,14 @@ final class SessionLines {
         return List.copyOf(lines.keySet());
     }
 
+    List<Long> urgentSessions() {
+        return List.copyOf(urgentCounts.keySet());
+    }
+
+    long urgentDepartures() {
+        return urgentDepartures;
+    }
+
     /** Returns the sequence number that follows a session's logged and waiting payloads. */
     long nextSequence(Session session) {
         ArrayDeque<ReceivedAppend> line = lines.get(session.id());
@@ -56,6 +70,9 @@ final class SessionLines {
         lines.computeIfAbsent(request.append().session(), session -> new ArrayDeque<>(2))
                 .add(request);
         setBytes(bytes + LoopHandlers.weight(request.append()));
+        if (request.isUrgent) {
+            urgentCounts.merge(request.append().session(), 1, Integer::sum);
+        }
     }
 
     Iterable<ReceivedAppend> of(long session) {
@@ -71,6 +88,10 @@ final class SessionLines {
         ArrayDeque<ReceivedAppend> line = Objects.requireNonNull(lines.get(session));
         ReceivedAppend removed = line.removeFirst();
         setBytes(bytes - LoopHandlers.weight(removed.append()));
+        if (removed.isUrgent) {
+            urgentCounts.computeIfPresent(session, (same, count) -> count == 1 ? null : count - 1);
+            urgentDepartures++;
+        }
         if (line.isEmpty()) {
             lines.remove(session);
         }
@@ -86,6 +107,7 @@ final class SessionLines {
 
     void clear() {
         lines.clear();
+        urgentCounts.clear();
         setBytes(0);
     }
 

@@ -276,6 +276,23 @@ public final class CommandValidator {
         return requiredVersion > version ? Commands.versionTooLow(type.name(), requiredVersion, version) : null;
     }
 
+    /** Returns whether a payload is an {@linkplain Codec#isUrgent urgent} command. One that does not decode is not. */
+    public boolean isUrgent(int machine, byte[] payload) {
+        MachineType<?, ?> type = machine == LogUsage.RAW ? null : registry.type(machine);
+        if (type == null || evaluated.contains(machine)) {
+            return false;
+        }
+        try {
+            return calls.call(type.name(), MachineCall.DECODE_COMMAND, () -> isUrgent(type.commands(), payload));
+        } catch (Throwable e) { // the payload is checked when its turn comes
+            return false;
+        }
+    }
+
+    private static <C> boolean isUrgent(Codec<C> codec, byte[] payload) {
+        return codec.isUrgent(codec.decode(ByteBuffer.wrap(payload).asReadOnlyBuffer()));
+    }
+
     /** Returns why this leader must not append a payload to its log as it is now, or null if it may. */
     public @Nullable String checkOnLeader(int machine, byte[] payload) {
         return checkPayload(machine, payload, node.configuration().level(), latestVersion(machine), calls);

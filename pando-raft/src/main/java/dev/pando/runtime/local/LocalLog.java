@@ -151,6 +151,7 @@ public final class LocalLog implements Log {
         loops.guard.check();
         check(command.payload());
         long deadlineNanos = System.nanoTime() + Timeouts.toNanos(timeout);
+        components.memberSession.startCall(command, Timeouts.toNanos(timeout));
         if (command.isUrgent()) {
             addToBatch(command); // the number of blocked threads bounds these commands
         } else {
@@ -160,6 +161,7 @@ public final class LocalLog implements Log {
         try {
             return await(command, deadlineNanos);
         } catch (RuntimeException e) {
+            command.giveUp();
             withdraw(List.of(command));
             throw e;
         }
@@ -168,6 +170,7 @@ public final class LocalLog implements Log {
     <T> CompletableFuture<T> submitAsync(PendingAppend<T> append, boolean hasReserve) {
         byte[] payload = append.payload();
         check(payload);
+        components.memberSession.startCall(append, Long.MAX_VALUE);
         if (reserves.tryHold(append, hasReserve, append)) {
             addToBatch(append);
         } else if (!limiter.hasWaiters() && limiter.tryAcquire(held(payload.length))) {

@@ -53,6 +53,8 @@ public final class LoopHandlers {
             for (byte[] payload : append.payloads()) {
                 bytes += payload.length + 16;
             }
+            Packet.Append.Timeouts timeouts = append.timeouts();
+            bytes += timeouts == null ? 0 : 32L * timeouts.remainingMs().size();
         } else if (packet instanceof Packet.Raft raft && raft.message() instanceof Message.AppendRequest request) {
             bytes += Entries.bytesOf(request.entries());
         }

@@ -71,7 +71,8 @@ public final class ClientConnection extends ForwardingConnection {
                     append.forwarded(),
                     append.machine(),
                     append.payloads(),
-                    append.target());
+                    append.target(),
+                    append.timeouts());
         } else if (packet instanceof Packet.OpenSession open) {
             return new Packet.OpenSession(
                     open.requestId(), use(open.session()), open.owner(), open.ttlMs(), open.forwarded());

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class PacedWindowTest {
-    private final PacedWindow window = new PacedWindow();
+    private final PacedWindow window = new PacedWindow(PacedWindow.MAX_COMMANDS);
 
     private int fill(long nowNanos) {
         return (int) IntStream.range(0, 10_000)

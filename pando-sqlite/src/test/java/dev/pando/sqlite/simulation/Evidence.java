@@ -1,8 +1,11 @@
 package dev.pando.sqlite.simulation;
 
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** What happened in one seed, as recorded outside the replicated state. */
 final class Evidence {
@@ -10,7 +13,10 @@ final class Evidence {
     final Set<Long> failedRuns = new HashSet<>();
 
     /** The ids of the commands that had such a run. Only these may be rejected. */
-    final Set<Long> failedCommands = new HashSet<>();
+    private final Set<Long> failedCommands = new HashSet<>();
+
+    /** The slow runs that have not returned, and whether each has timed out. Such a run may already be abandoned. */
+    final Map<Line, BooleanSupplier> blockedRuns = new HashMap<>();
 
     final Set<Goal> reached = EnumSet.noneOf(Goal.class);
 
@@ -18,6 +24,11 @@ final class Evidence {
     enum Goal {
         HANDLER_RAN_AGAIN,
         HANDLER_TIMED_OUT,
+        COMMAND_ABANDONED,
+        QUERY_ABANDONED,
+        DEADLINE_ABANDONED,
+        HANDLER_NOT_ADMITTED,
+        CALLER_GAVE_UP,
         CRASH_DURING_HANDLER,
         COMMAND_REJECTED,
         COMMAND_UNKNOWN_TO_LEADER,
@@ -39,6 +50,13 @@ final class Evidence {
     void failed(Line line) {
         failedRuns.add(line.nonce());
         failedCommands.add(line.id());
+    }
+
+    boolean hasFailed(long commandId) {
+        return failedCommands.contains(commandId)
+                || blockedRuns.entrySet().stream()
+                        .anyMatch(run ->
+                                run.getKey().id() == commandId && run.getValue().getAsBoolean());
     }
 
     void reachedIf(boolean condition, Goal goal) {

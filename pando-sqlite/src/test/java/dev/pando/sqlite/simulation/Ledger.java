@@ -12,7 +12,8 @@ final class Ledger {
     /** A second ledger, whose handler every member runs. Callers mix the commands of both in one session. */
     static final Service ORDINARY = named("ordinary");
 
-    private static final Service FIRST_API = named("ledger");
+    private static final Service FIRST_API =
+            named("ledger").command("hang", Hang.class).query("stall", Stall.class);
     private static final Service SECOND_API = FIRST_API.command("added", Added.class);
     private static final Service THIRD_API =
             SECOND_API.command("gated", Gated.class).since(1, Gated.class);
@@ -73,6 +74,12 @@ final class Ledger {
     record Added(long id) implements Command<Line> {}
 
     record Gated(long id) implements Command<Line> {}
+
+    /** A command whose handler returns only after it was abandoned, or never. */
+    record Hang(long id) implements Command<Line> {}
+
+    /** A query like {@link Hang}. */
+    record Stall() implements Query<Line> {}
 
     record Last() implements Query<Line> {}
 

@@ -151,7 +151,7 @@ final class LedgerApplication implements Application {
     }
 
     private Callers callersOf(ClusterHistory cluster) {
-        return callers.computeIfAbsent(cluster, first -> new Callers(random.split(), () -> ++lastId, evidence));
+        return callers.computeIfAbsent(cluster, first -> new Callers(world, random.split(), () -> ++lastId, evidence));
     }
 
     private Callers.Route routeThrough(LocalMember member) {

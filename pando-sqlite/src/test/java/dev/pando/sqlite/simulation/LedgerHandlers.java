@@ -13,13 +13,16 @@ import dev.pando.sqlite.simulation.Ledger.All;
 import dev.pando.sqlite.simulation.Ledger.Behaviour;
 import dev.pando.sqlite.simulation.Ledger.Declined;
 import dev.pando.sqlite.simulation.Ledger.Gated;
+import dev.pando.sqlite.simulation.Ledger.Hang;
 import dev.pando.sqlite.simulation.Ledger.Last;
 import dev.pando.sqlite.simulation.Ledger.Place;
 import dev.pando.sqlite.simulation.Ledger.Post;
 import dev.pando.sqlite.simulation.Ledger.Release;
+import dev.pando.sqlite.simulation.Ledger.Stall;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
+import dev.pando.testkit.world.SimulatedThread;
 import dev.pando.testkit.world.World;
 import java.io.IOException;
 import java.sql.Connection;
@@ -35,6 +38,7 @@ import java.util.function.ToLongFunction;
 final class LedgerHandlers {
     private static final long MILLI = 1_000_000;
     private static final long TIMEOUT_NANOS = 300 * MILLI;
+    private static final long MAX_HANG_NANOS = 10 * TIMEOUT_NANOS;
 
     private final World world;
     private final SimulatedMachine machine;
@@ -108,6 +112,8 @@ final class LedgerHandlers {
                 .onCommand(
                         Post.class,
                         (state, post, context) -> post(lines.apply(state), post, clock.applyAsLong(context)))
+                .onCommand(Hang.class, (state, hang) -> hangInCommand(lines.apply(state), hang))
+                .onQuery(Stall.class, (state, query) -> hang(Goal.QUERY_ABANDONED, /* mustEnd= */ false))
                 .onQuery(Last.class, (state, query) -> lines.apply(state).last())
                 .onQuery(All.class, (state, query) -> lines.apply(state).all());
         if (release != Release.FIRST) {
@@ -150,6 +156,41 @@ final class LedgerHandlers {
         return line;
     }
 
+    private Line hangInCommand(Lines lines, Hang hang) throws Exception {
+        Line line = add(lines, hang.id());
+        evidence.failed(line);
+        return hang(Goal.COMMAND_ABANDONED, /* mustEnd= */ false, line);
+    }
+
+    private Line hang(Goal goal, boolean mustEnd) throws IOException {
+        return hang(goal, mustEnd, Line.START);
+    }
+
+    /**
+     * Ignores interrupts until the run is abandoned. It then returns a result that must be discarded, or never returns.
+     *
+     * @param mustEnd whether the thread must end at some time, because the seed waits for the handler's next run
+     */
+    private Line hang(Goal goal, boolean mustEnd, Line lateResult) throws IOException {
+        SimulatedThread thread = SimulatedThread.current();
+        thread.setUsesCpu(random.nextBoolean());
+        world.block(MAX_HANG_NANOS, () -> {
+            Thread.interrupted();
+            return hasCrashed() || thread.isAbandoned();
+        });
+        if (!thread.isAbandoned()) {
+            throw new IOException("The member has crashed, or was paused before it could abandon the run.");
+        }
+        evidence.reached.add(goal);
+        if (mustEnd || random.nextBoolean()) {
+            world.time().schedule(random.skewed(MILLI, 10 * TIMEOUT_NANOS), thread::end);
+        }
+        if (random.nextBoolean()) {
+            thread.keepRunning();
+        }
+        return lateResult;
+    }
+
     /** The first release computes other values than the later ones. */
     private long nonce() {
         return release == Release.FIRST ? random.nextLong() | 1 : random.nextLong() << 1;
@@ -185,6 +226,10 @@ final class LedgerHandlers {
         check(last.dueMs() != 0 && last.dueMs() <= nowMs, "the handler of deadlines ran early after " + last);
         Line line = last.next(Line.DEADLINE, nonce(), 0);
         lines.add(line, 0);
+        if (random.happens(30)) {
+            evidence.failed(line);
+            hang(Goal.DEADLINE_ABANDONED, /* mustEnd= */ true);
+        }
         if (random.happens(100)) {
             evidence.reached.add(Goal.DEADLINE_FAILED);
             fail(line);
@@ -204,7 +249,9 @@ final class LedgerHandlers {
     private void delay(Line line, long nanos) {
         long timeoutAtNanos = machine.clockNanos() + TIMEOUT_NANOS;
         BooleanSupplier hasTimedOut = () -> machine.clockNanos() > timeoutAtNanos;
+        evidence.blockedRuns.put(line, hasTimedOut);
         block(nanos, random.nextBoolean() ? hasTimedOut : () -> false);
+        evidence.blockedRuns.remove(line);
         if (hasTimedOut.getAsBoolean()) {
             evidence.reached.add(Goal.HANDLER_TIMED_OUT);
             evidence.failed(line);

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -75,9 +76,11 @@ final class LedgerOracle {
         if (cause instanceof Declined declined) {
             write.callsWithoutEffect++;
             observed(write.seenBefore, declined.seen);
-        } else if (cause instanceof CommandRejectedException && evidence.failedCommands.contains(id)) {
+        } else if (cause instanceof CommandRejectedException && evidence.hasFailed(id)) {
             write.callsWithoutEffect++;
             evidence.reached.add(Goal.COMMAND_REJECTED);
+        } else if (cause instanceof CancellationException) {
+            evidence.reached.add(Goal.OUTCOME_UNKNOWN);
         } else if (!isExplainedByFaults(cause)) {
             unexpectedFailures.add(cause);
         } else if (((RaftException) cause).mayHaveTakenEffect()) {
@@ -85,6 +88,8 @@ final class LedgerOracle {
         } else {
             write.callsWithoutEffect++;
             evidence.reachedIf(cause.getMessage().contains("'added'"), Goal.COMMAND_UNKNOWN_TO_LEADER);
+            evidence.reachedIf(cause.getMessage().contains("stopped waiting"), Goal.CALLER_GAVE_UP);
+            evidence.reachedIf(cause.getMessage().contains("uses a CPU"), Goal.HANDLER_NOT_ADMITTED);
         }
     }
 
@@ -97,6 +102,14 @@ final class LedgerOracle {
                 unexpectedFailures.add(failure);
             }
         });
+    }
+
+    /** Records the end of a query whose handler returns only after it was abandoned. */
+    boolean stalled(Object result, Throwable failure) {
+        if (failure == null) {
+            unexpectedFailures.add(new IllegalStateException("An abandoned query has returned " + result));
+        }
+        return true;
     }
 
     private void observed(long seenBefore, Line last) {

@@ -94,17 +94,12 @@ final class MemoryStore implements EffectStore<Lines, Lines>, Records {
 
     @Override
     public byte[] evaluate(Attempt attempt, Update<Lines> handler) throws Exception {
-        int countBefore = lines.size();
         long dateMs = machine.date().toEpochMilli();
-        View view = new View(lines);
-        try {
-            handler.run(view);
-            attempt.checkLimits(view.changes.length);
-            return ByteBuffer.wrap(view.changes).putLong(LINE_BYTES, dateMs).array();
-        } catch (Exception | Error e) {
-            lines.subList(countBefore, lines.size()).clear();
-            throw e;
-        }
+        View view = new View(new ArrayList<>(lines)); // a copy, because the handler may be abandoned
+        handler.run(view);
+        attempt.checkLimits(view.changes.length);
+        lines.addAll(view.visible.subList(lines.size(), view.visible.size()));
+        return ByteBuffer.wrap(view.changes).putLong(LINE_BYTES, dateMs).array();
     }
 
     @Override

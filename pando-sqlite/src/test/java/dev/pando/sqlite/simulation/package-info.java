@@ -12,10 +12,10 @@
  *   <li><b>Modes.</b> Of ten seeds, two have a witness, and one has groups on hosts. A third use tables on the heap,
  *       with rows as deadlines and a release that adds a field. Of the others, one in 31 uses SQLite, and the rest a
  *       simple store with migrations.
- *   <li><b>Handlers.</b> Each adds a line with a random number to a ledger. Some throw, are slow, time out, exceed an
- *       entry or set a deadline.
+ *   <li><b>Handlers.</b> Each adds a line with a random number to a ledger. Some throw, are slow, time out, never
+ *       return, exceed an entry or set a deadline. Some queries and deadlines never return either.
  *   <li><b>Callers.</b> Members and clients pipeline commands, mix them with those of an ordinary service, and retry
- *       each other's request keys.
+ *       each other's request keys. Some give up.
  *   <li><b>Faults.</b> Those of the other modes, except the application's mistakes. Wall clocks also jump in both
  *       directions.
  *   <li><b>Rollouts.</b> A release changes a handler, adds a command, or has a migration that fails or succeeds. Some

@@ -45,6 +45,24 @@ final class SlowEvaluationTest extends EvaluationScenario {
                 () -> member(leader).machine(URGENT_SUM).submitAsync(1L));
     }
 
+    @Test
+    void renewalBehindItsSessionsCommandDoesNotWaitForOtherSessions() {
+        ThreadlessClient holder = startClient(cluster.machine(), SESSION_TTL_MS);
+        cluster.await(holder.submit(URGENT_SUM, 1L));
+        list.duringEachRun(() -> cluster.runFor(200));
+        for (int i = 0; i < 30; i++) {
+            CompletableFuture<String> unused =
+                    startClient(cluster.machine(), SESSION_TTL_MS).submit(EvaluatedList.TYPE, "other");
+        }
+        cluster.runFor(100);
+        CompletableFuture<String> own = holder.submit(EvaluatedList.TYPE, "own");
+
+        cluster.await(holder.submit(URGENT_SUM, 1L));
+
+        assertThat(own).isCompleted();
+        assertThat(list.runs.indexOf("own")).isLessThan(4);
+    }
+
     private void assertRenewalOvertakes(
             Supplier<CompletableFuture<String>> command, Supplier<CompletableFuture<Long>> renewal) {
         cluster.await(renewal.get());
@@ -73,7 +91,7 @@ final class SlowEvaluationTest extends EvaluationScenario {
     }
 
     @Test
-    void handlerThatIgnoresItsTimeoutLosesTheLeadership() {
+    void runThatCannotBeAbandonedLosesTheLeadership() {
         list.duringFirstRun("a", () -> cluster.runFor(EvaluatedList.TIMEOUT_MS + 20_000));
 
         cluster.await(submit(second, "a"));

@@ -216,6 +216,13 @@ public final class BatchEvaluator implements EffectSource {
         }
 
         void evaluate(Command next) {
+            batch.decidedCommands++;
+            String rejection = next.rejection(loop.nanoTime());
+            if (rejection != null) {
+                reject(next, rejection);
+                return;
+            }
+            batch.evaluatedCommands++;
             command = next;
             call(evaluator -> {
                 try {

@@ -1,0 +1,98 @@
+package dev.pando.internal.command;
+
+import dev.pando.transport.Packet;
+import dev.pando.transport.Packet.Append.Timeouts;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** When a caller has submitted a service's command, and for how long it waits. Thread-safe. */
+public final class CallTimes {
+    static final long NO_TIMEOUT = Long.MAX_VALUE;
+
+    /** Null until the call has started. */
+    private volatile @Nullable CallShedder<?> shedder;
+
+    private long startNanos;
+
+    /** Counts from the start. */
+    private volatile long timeoutNanos = NO_TIMEOUT;
+
+    private volatile boolean isGivenUp;
+    private volatile boolean mayReorder;
+
+    /** Whether the sender has reacted to {@link #isGivenUp}. Used on its loop. */
+    boolean isWithdrawn;
+
+    /** Returns an append for a connection that is too old for timeouts. */
+    public static Packet.Append withoutTimeouts(Packet.Append append) {
+        if (append.timeouts() == null) {
+            return append;
+        }
+        return new Packet.Append(
+                append.session(),
+                append.opened(),
+                append.firstSequence(),
+                append.forwarded(),
+                append.machine(),
+                append.payloads(),
+                append.target());
+    }
+
+    /** Called once, before the command is passed to its sender. */
+    void start(CallShedder<?> owner) {
+        startNanos = owner.nanoTime();
+        shedder = owner;
+    }
+
+    /** Shortens the timeout to this time from now on. Ignored for a command that was rejected before its start. */
+    public void limitTo(long remainingNanos) {
+        CallShedder<?> owner = shedder;
+        if (owner != null && remainingNanos < NO_TIMEOUT / 2) {
+            timeoutNanos = Math.min(timeoutNanos, waitedNanos(owner.nanoTime()) + Math.max(0, remainingNanos));
+        }
+    }
+
+    public void giveUp() {
+        CallShedder<?> owner = shedder;
+        if (owner != null && !isGivenUp) {
+            isGivenUp = true;
+            owner.withdrawSoon();
+        }
+    }
+
+    public void allowReordering() {
+        mayReorder = true;
+    }
+
+    boolean isGivenUp() {
+        return isGivenUp;
+    }
+
+    boolean mayReorder() {
+        return mayReorder;
+    }
+
+    long waitedNanos(long nowNanos) {
+        return nowNanos - startNanos;
+    }
+
+    long timeoutNanos() {
+        return timeoutNanos;
+    }
+
+    /** Returns the value for {@link Timeouts}. It is rounded up, so that the leader never gives up before the caller. */
+    int remainingMs() {
+        CallShedder<?> owner = shedder;
+        long timeout = timeoutNanos;
+        if (isGivenUp) {
+            return 0;
+        }
+        if (owner == null || timeout == NO_TIMEOUT) {
+            return Timeouts.NONE;
+        }
+        long remainingNanos = timeout - waitedNanos(owner.nanoTime());
+        return remainingNanos <= 0
+                ? 0
+                : (int) Math.min(Timeouts.NONE, TimeUnit.NANOSECONDS.toMillis(remainingNanos) + 1);
+    }
+}
