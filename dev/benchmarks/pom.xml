@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-service</artifactId>
     </dependency>
     <dependency>

@@ -1,6 +1,6 @@
 package dev.pando.bench.service;
 
-import static dev.pando.bench.service.TransactionBenchmark.liveHeapBytes;
+import static dev.pando.bench.service.OverloadBenchmark.liveHeapBytes;
 
 import dev.pando.Member;
 import dev.pando.Raft;

@@ -32,6 +32,10 @@ final class ThreeMembers implements AutoCloseable {
         return members.stream().filter(Member::isLeader).findFirst().orElseThrow();
     }
 
+    Member follower() {
+        return members.stream().filter(member -> !member.isLeader()).findFirst().orElseThrow();
+    }
+
     @Override
     public void close() throws IOException {
         members.forEach(Member::close);
