@@ -55,6 +55,7 @@ final class Catalogue {
                     JournalMutants.ALL,
                     QuiescenceMutants.ALL,
                     EvaluationMutants.ALL,
+                    SlowCallMutants.ALL,
                     AccessToolMutants.ALL,
                     HostMutants.ALL,
                     ControllerMutants.ALL,

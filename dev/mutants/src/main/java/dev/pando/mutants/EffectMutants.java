@@ -39,7 +39,7 @@ final class EffectMutants {
             Mutant.of(
                     "transaction-outlasts-its-timeout",
                     "A handler that has timed out still takes effect.",
-                    SERVICE.edit("effects/HandlerRun", "else if (batch.isCancelled())", "else if (false)")),
+                    SERVICE.edit("effects/HandlerRun", "else if (isCancelled())", "else if (false)")),
             Mutant.of(
                     "transaction-failed-migration-repeats",
                     "A leader retries a failed migration forever, and runs no command.",

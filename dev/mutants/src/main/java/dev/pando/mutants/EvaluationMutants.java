@@ -12,7 +12,10 @@ final class EvaluationMutants {
             Mutant.of(
                     "evaluation-before-the-last-batch-is-applied",
                     "A batch does not see the effects of the previous one.",
-                    RAFT.edit("runtime/append/EvaluationQueue", "lastEffectIndex = node.core().lastIndex();", "")),
+                    RAFT.edit(
+                            "runtime/append/EvaluationQueue",
+                            "lastEffectIndex = node.core().lastIndex();\n            payloads",
+                            "payloads")),
             Mutant.of(
                     "evaluation-before-earlier-terms-are-applied",
                     "A new leader evaluates while its state machine lags.",
@@ -90,15 +93,14 @@ final class EvaluationMutants {
             Mutant.of(
                     "evaluation-counts-as-stuck",
                     "A long migration or a slow handler moves the leadership.",
-                    RAFT.edit(
-                            "runtime/statemachine/StuckMonitor", "runner.evaluator().timeout().isRunning()", "false")),
+                    RAFT.edit("runtime/statemachine/StuckMonitor", "timeout.isRunning()", "false")),
             Mutant.of(
                     "evaluation-never-counts-as-stuck",
                     "A leader keeps leading while a handler ignores its timeout.",
                     RAFT.edit(
-                            "runtime/statemachine/evaluation/CallTimeout",
-                            "call != null && !hasExpired(call)",
-                            "call != null")),
+                            "runtime/statemachine/overdue/CallTimeout",
+                            "run != null && !run.isOverdue()",
+                            "run != null")),
             Mutant.of(
                     "evaluation-timeout-interrupts-the-logger",
                     "The interrupt of a handler that has already failed closes a logger's file.",

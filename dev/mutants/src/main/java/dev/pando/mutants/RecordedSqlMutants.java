@@ -187,7 +187,10 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-any-thread-may-write",
                     "Another thread can use a handler's connection.",
-                    SQLITE.edit("internal/jdbc/Connections", "thread.equals(Thread.currentThread())", "true")),
+                    SQLITE.edit(
+                            "internal/jdbc/Connections",
+                            "!isEnded && thread.equals(Thread.currentThread())",
+                            "!isEnded")),
             Mutant.of(
                     "transaction-sql-connection-outlives-its-handler",
                     "A kept statement still writes.",

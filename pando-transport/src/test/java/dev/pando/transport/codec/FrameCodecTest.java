@@ -42,6 +42,7 @@ final class FrameCodecTest {
             Map.entry("AppendRequest-lease-free", List.of(1)),
             Map.entry("Compacted-first", List.of(8)),
             Map.entry("Append-target", List.of(18)),
+            Map.entry("Append-timeouts", List.of(18)),
             Map.entry("Query-target", List.of(11)),
             Map.entry("Query-wait", List.of(14, 3)),
             Map.entry("Join-machines", List.of(33)),
