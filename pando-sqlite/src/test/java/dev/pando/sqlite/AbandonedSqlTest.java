@@ -42,6 +42,9 @@ final class AbandonedSqlTest {
             .query("names", Names.class)
             .query("stall", Stall.class);
 
+    private static final String ENDLESS =
+            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
+
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
     private final AtomicInteger lateSuccesses = new AtomicInteger();
@@ -60,7 +63,7 @@ final class AbandonedSqlTest {
 
     record Names() implements Query<String> {}
 
-    record Stall() implements Query<Boolean> {}
+    record Stall(boolean isInSql) implements Query<Boolean> {}
 
     @BeforeEach
     void start(@TempDir Path dir) {
@@ -71,7 +74,10 @@ final class AbandonedSqlTest {
                 .onQuery(Names.class, (db, names) -> db.createStatement()
                         .executeQuery("SELECT coalesce(group_concat(name), '') FROM note")
                         .getString(1))
-                .onQuery(Stall.class, (db, stall) -> blockWithOpenResult(db))
+                .onQuery(
+                        Stall.class,
+                        (db, stall) ->
+                                stall.isInSql() ? db.createStatement().execute(ENDLESS) : blockWithOpenResult(db))
                 .register(Raft.options().segmentBytes(1 << 20))
                 .dataDir(dir)
                 .start("127.0.0.1:0");
@@ -160,10 +166,19 @@ final class AbandonedSqlTest {
     }
 
     @Test
+    void waitingQueryWithEndlessSqlFailsAtTheTimeout() {
+        assertThatThrownBy(() -> notes.await(new Stall(true), any -> true, RealClock.TIMEOUT))
+                .isInstanceOf(QueryFailedException.class)
+                .hasMessageContaining("timeout of 2000 ms");
+
+        assertThat(notes.submit(new Run("INSERT INTO note VALUES ('a')"))).isEqualTo(1);
+    }
+
+    @Test
     void waitingQueryFailsAloneAndLosesItsConnection() throws InterruptedException {
         notes.submit(new Run("INSERT INTO note VALUES ('a')"));
 
-        assertThatThrownBy(() -> notes.await(new Stall(), any -> true, RealClock.TIMEOUT))
+        assertThatThrownBy(() -> notes.await(new Stall(false), any -> true, RealClock.TIMEOUT))
                 .isInstanceOf(QueryFailedException.class)
                 .hasMessageContaining("timeout of 2000 ms");
 

@@ -396,7 +396,7 @@ public final class ClientAppender {
         window.remove(sequence);
         RaftException failure = halt != null ? halt : append.notDoneIn(outcome);
         if (isForService(append)) {
-            pace.completed();
+            pace.completed(loop.nanoTime());
         }
         if (isForService(append) && failure == null) {
             shedder.completed(1);

@@ -3,27 +3,41 @@ package dev.pando.internal.command;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many commands of a transactional service a session has in flight. A command gets its sequence number when
- * it is sent, and the leader appends a session's entries in that order. A lock's renewal therefore waits for the
- * handlers of all commands in flight, but overtakes the commands that this class holds back. Those can
- * also still be rejected without a log entry: see {@link CallShedder}.
+ * Limits how many commands of a service a session has in flight. A command gets its sequence number when it is sent,
+ * and the leader appends a session's entries in that order. A lock's renewal therefore waits for the handlers of all
+ * commands in flight, but overtakes the commands that this class holds back. Those can also still be rejected without
+ * a log entry: see {@link CallShedder}.
  *
- * <p>The limit grows while it holds commands back. After each period, it falls to the number of commands that completed
- * in that period. The commands in flight therefore take about one period. Runs on the sender's event loop.
+ * <p>The limit grows while it holds commands back, up to the number that complete in one period. If commits are slow
+ * and handlers are not, commands complete in bursts, and the limit may reach two bursts, so that it keeps doubling.
+ * Runs on the sender's event loop.
  */
 public final class PacedWindow {
-    static final int MIN_COMMANDS = 4;
-
     /** The highest limit of a session that may have a lock, in case its handlers suddenly become slow. */
     public static final int MAX_COMMANDS = 256;
 
+    static final int INITIAL_COMMANDS = 4;
+    static final int LOWEST_COMMANDS = 2;
     static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Commands that complete within this time of the first one are a burst. */
+    private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private int maxCommands;
-    private int limit = MIN_COMMANDS;
+    private int limit = INITIAL_COMMANDS;
     private boolean isHoldingBack;
+
+    /** When a command last completed, or the session last became busy. */
+    private long progressNanos;
+
     private long periodStartNanos;
     private long completedInPeriod;
+    private long burstStartNanos;
+    private long completedInBurst;
+    private long largestBurstInPeriod;
+
+    /** The highest limit that the last period justifies. */
+    private long justifiedLimit;
 
     public PacedWindow(int maxCommands) {
         this.maxCommands = maxCommands;
@@ -34,25 +48,54 @@ public final class PacedWindow {
         limit = Math.min(limit, maxCommands);
     }
 
-    /** Returns whether another command may be sent while this many appends are in flight. Also updates the limit. */
+    /** Returns whether another command may be sent while this many appends are in flight. */
     public boolean admits(int inFlight, long nowNanos) {
-        long elapsedNanos = Math.abs(nowNanos - periodStartNanos); // the clock's origin is arbitrary
-        if (elapsedNanos >= PERIOD_NANOS) {
-            long completedPerPeriod = completedInPeriod / (elapsedNanos / PERIOD_NANOS);
-            int lowest = isHoldingBack && inFlight > 0 ? 1 : MIN_COMMANDS; // one handler may take longer than a period
-            limit = (int) Math.max(lowest, Math.min(limit, completedPerPeriod));
-            periodStartNanos = nowNanos;
-            completedInPeriod = 0;
+        boolean isStalled = Math.abs(nowNanos - progressNanos) >= PERIOD_NANOS; // the clock's origin is arbitrary
+        if (isStalled && inFlight == 0) {
+            restart(nowNanos);
         }
-        isHoldingBack = inFlight >= limit;
+        isHoldingBack = inFlight >= (isStalled ? Math.min(limit, INITIAL_COMMANDS) : limit);
         return !isHoldingBack;
     }
 
-    /** Counts an append that has left the window. */
-    public void completed() {
-        completedInPeriod++;
-        if (isHoldingBack) {
-            limit = Math.min(maxCommands, limit + 1);
+    /** Forgets the rate after an idle period. */
+    private void restart(long nowNanos) {
+        limit = INITIAL_COMMANDS;
+        justifiedLimit = 0;
+        progressNanos = nowNanos;
+        startPeriod(nowNanos);
+    }
+
+    /** Counts a command that has left the window. */
+    public void completed(long nowNanos) {
+        progressNanos = nowNanos;
+        if (Math.abs(nowNanos - burstStartNanos) > BURST_NANOS) {
+            startBurst(nowNanos);
         }
+        completedInPeriod++;
+        completedInBurst++;
+        largestBurstInPeriod = Math.max(largestBurstInPeriod, completedInBurst);
+        long highest = Math.max(justifiedLimit, Math.max(completedInPeriod, 2 * largestBurstInPeriod));
+        if (isHoldingBack && limit < Math.min(maxCommands, highest)) {
+            limit++;
+        }
+    }
+
+    /** A period ends only between bursts, so that none is counted in halves. */
+    private void startBurst(long nowNanos) {
+        long periods = Math.abs(nowNanos - periodStartNanos) / PERIOD_NANOS;
+        if (periods > 0) {
+            justifiedLimit = Math.max(completedInPeriod / periods, 2 * largestBurstInPeriod);
+            limit = (int) Math.min(limit, Math.max(LOWEST_COMMANDS, justifiedLimit));
+            startPeriod(nowNanos);
+        }
+        burstStartNanos = nowNanos;
+        completedInBurst = 0;
+    }
+
+    private void startPeriod(long nowNanos) {
+        periodStartNanos = nowNanos;
+        completedInPeriod = 0;
+        largestBurstInPeriod = 0;
     }
 }

@@ -312,7 +312,7 @@ public final class MemberSession {
         PendingAppend<?> append = window.remove(window.first());
         append.releasePayload();
         if (precheck.isEvaluated(append.machine())) {
-            pace.completed();
+            pace.completed(loop.nanoTime());
         }
         return append;
     }

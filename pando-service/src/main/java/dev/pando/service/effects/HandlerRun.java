@@ -130,8 +130,9 @@ public final class HandlerRun implements CommandContext, Attempt {
 
     /** Returns the failure of a run that has exceeded its timeout. Called by any thread. */
     public CommandRejectedException timedOut() {
-        return new CommandRejectedException("It exceeded its timeout of " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                + " ms. Work in smaller chunks, or raise Handlers.handlerTimeout().");
+        return new CommandRejectedException(
+                "It exceeded its timeout of " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+                        + " ms. Work in smaller chunks, call slow systems before you submit, or raise Handlers.handlerTimeout().");
     }
 
     @Override

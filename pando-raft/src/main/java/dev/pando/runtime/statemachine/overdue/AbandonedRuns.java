@@ -9,6 +9,7 @@ import dev.pando.runtime.env.AbandonedThreads;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.metrics.OngoingFailures;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -215,12 +216,14 @@ public final class AbandonedRuns {
     }
 
     private static String describe(Abandoned run) {
-        List<String> frames =
-                applicationFrames(run).stream().map(frame -> "\n  at " + frame).toList();
-        String stack = frames.size() <= 2 * REPORTED_FRAMES
-                ? String.join("", frames)
-                : String.join("", frames.subList(0, REPORTED_FRAMES)) + "\n  ..."
-                        + String.join("", frames.subList(frames.size() - REPORTED_FRAMES, frames.size()));
+        List<String> frames = new ArrayList<>();
+        applicationFrames(run).forEach(frame -> frames.add(frame.toString()));
+        if (frames.size() > 2 * REPORTED_FRAMES) {
+            frames.subList(REPORTED_FRAMES, frames.size() - REPORTED_FRAMES).clear();
+            frames.add(REPORTED_FRAMES, "...");
+        }
+        // A status message has one line.
+        String stack = frames.isEmpty() ? "" : " in " + String.join(" < ", frames);
         return "A run of " + run.subject() + (run.usesCpu ? " uses a CPU" : " is blocked") + stack;
     }
 

@@ -34,6 +34,7 @@ public final class RunningQueries {
     private record OnLoop(
             CompletableFuture<?> result,
             QueryCancellation cancellation,
+            AbandonableRun run,
             boolean mayInterrupt,
             long callNumber,
             long startNanos) {}
@@ -50,8 +51,10 @@ public final class RunningQueries {
     <T extends @Nullable Object> T runOnLoop(
             HostedMachine<?, ?> machine, CompletableFuture<?> result, CallTracker.Code<T, RuntimeException> query) {
         QueryCancellation cancellation = newCancellation();
-        onLoop = new OnLoop(result, cancellation, machine.mayInterruptQueries(), loops.machineCalls.number(), now());
-        return AbandonableRun.current().withCleanup(() -> cancellation.during(query), () -> {
+        AbandonableRun run = AbandonableRun.current();
+        onLoop = new OnLoop(
+                result, cancellation, run, machine.mayInterruptQueries(), loops.machineCalls.number(), now());
+        return run.withCleanup(() -> cancellation.during(query), () -> {
             cancellation.end();
             onLoop = null;
         });
@@ -71,13 +74,13 @@ public final class RunningQueries {
     }
 
     /**
-     * Cancels the query on the state machine loop, if its caller has gone.
+     * Cancels the query on the state machine loop, if its caller has gone or it has exceeded a timeout.
      *
      * @param isInterruptDue whether to interrupt the query too, if its state machine allows that
      */
     public void cancelIfAbandoned(boolean isInterruptDue) {
         OnLoop query = onLoop;
-        if (query == null || !query.result.isDone()) {
+        if (query == null || !(query.result.isDone() || query.run.isRevoked())) {
             return;
         }
         query.cancellation.cancel();
