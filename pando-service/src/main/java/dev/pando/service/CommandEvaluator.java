@@ -87,8 +87,10 @@ final class CommandEvaluator<W> {
     /** Decoding runs the command's constructor, which may never return either. */
     private Request decode(HandlerRun run, byte[] encoded) {
         try {
-            new CommandCodec(service).checkNew(encoded);
-            Command<?> decoded = run.call(() -> service.type().commands().decode(encoded));
+            Command<?> decoded = run.call(() -> {
+                new CommandCodec(service).checkNew(encoded);
+                return service.type().commands().decode(encoded);
+            });
             Command<?> command = Keyed.withoutKey(decoded);
             RequestType type = service.declarations().request(command.getClass());
             return new Request(type, command, Keyed.keyOf(decoded), type.requiredVersion(command));

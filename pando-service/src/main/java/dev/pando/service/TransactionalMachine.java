@@ -134,6 +134,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     public byte[] evaluate(byte[] command, long session) {
         TransactionBatch current = Objects.requireNonNull(batch);
         deadlines.beforeCommand(current);
+        current.leader.requireCaller(); // the deadlines may have taken long
         Effect effect = commands.evaluate(current, command, session);
         if (!effect.changesNothing()) {
             deadlines.stateChanged();

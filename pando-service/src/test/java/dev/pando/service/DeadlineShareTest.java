@@ -1,7 +1,9 @@
 package dev.pando.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.NotDoneException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -126,6 +128,16 @@ final class DeadlineShareTest {
         }
 
         assertThat((double) deadlineNanos / (deadlineNanos + commandNanos)).isBetween(0.4, 0.6);
+    }
+
+    @Test
+    void commandIsNotRunIfItsCallerLeavesDuringTheDeadlinesTurn() {
+        var machine = withRows(100_000);
+        leader.callerLeavesAtNanos = TimeUnit.MILLISECONDS.toNanos(350);
+
+        assertThatThrownBy(() -> runBatch(machine, 2, 200_000)).isInstanceOf(NotDoneException.class);
+
+        assertThat(commandNanos).isEqualTo(TimeUnit.MILLISECONDS.toNanos(200));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.CommandContext;
+import dev.pando.NotDoneException;
 import dev.pando.Status.Failure;
 import dev.pando.internal.service.Evaluation;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ final class TestLeader implements Evaluation, CommandContext {
     long dateMs = 7;
     int agreedVersion;
     long nanos;
+    long callerLeavesAtNanos = Long.MAX_VALUE;
     boolean hasCommands;
     boolean isCancelled;
 
@@ -59,6 +61,13 @@ final class TestLeader implements Evaluation, CommandContext {
     @Override
     public long nanoTime() {
         return nanos;
+    }
+
+    @Override
+    public void requireCaller() {
+        if (nanos >= callerLeavesAtNanos) {
+            throw new NotDoneException("The caller has left.");
+        }
     }
 
     @Override

@@ -75,7 +75,15 @@ final class SlowCallMutants {
             Mutant.of(
                     "overload-serves-leaving-callers-in-order",
                     "Each command starts just before its caller leaves.",
-                    RAFT.edit("internal/command/CallShedder", "if (leftAfterNanos > 0) {", "if (false) {")),
+                    RAFT.edit("internal/command/CallShedder", "if (leaving.areLeaving(nowNanos)) {", "if (false) {")),
+            Mutant.of(
+                    "overload-serves-leaving-readers-in-order",
+                    "Each query starts just before its caller leaves.",
+                    RAFT.edit("runtime/statemachine/query/ReadQueue", "isNewestFirst ?", "false ?")),
+            Mutant.of(
+                    "overload-unsent-results-have-no-bound",
+                    "Clients that have paused fill the heap with their results.",
+                    RAFT.edit("runtime/read/QueryResponder", "fits ?", "true ?")),
             Mutant.of(
                     "overload-renewal-waits-for-all-sessions",
                     "A renewal behind its holder's command waits for a turn of every session.",

@@ -13,6 +13,7 @@ import dev.pando.internal.command.CallShedder;
 import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
+import dev.pando.internal.command.OverloadRule;
 import dev.pando.internal.command.PacedWindow;
 import dev.pando.internal.command.ResultChunks;
 import dev.pando.internal.command.SendQueue;
@@ -61,7 +62,10 @@ public final class ClientAppender {
     private final BiConsumer<Consumer<Packet.StatusReply>, Consumer<RaftException>> levelFetcher;
     private final CommandLimit commands = new CommandLimit();
 
-    /** Paces the commands of all services, because a client does not know which of them are transactional. */
+    /**
+     * Paces the commands of all services, because a client does not know which of them are transactional. It applies
+     * only if the client may hold a lock, or while the leader is overloaded.
+     */
     private final PacedWindow pace = new PacedWindow(MAX_IN_FLIGHT);
 
     private final ResultChunks chunks = new ResultChunks();
@@ -82,6 +86,12 @@ public final class ClientAppender {
     private final KnownVersions known = new KnownVersions();
 
     private final CallShedder<ClientAppend> shedder;
+
+    /** Whether the client has used a state machine other than a service. */
+    private boolean mayHoldLock;
+
+    /** The shortest time in which a service's command has completed. */
+    private long quickestNanos = Long.MAX_VALUE;
 
     private boolean isFetchingLevel;
     private boolean isHoldingNewAppends;
@@ -111,7 +121,7 @@ public final class ClientAppender {
         this.session = new AppendSession(loop, link, random, requestIds, ttlMs);
         this.pacer = new RetryPacer(loop, link, random, this::rewind, this::proceed);
         this.halts = new HaltFailover(loop, link);
-        this.shedder = new CallShedder<>(loop, window, new Backlog());
+        this.shedder = new CallShedder<>(loop, window, pace, new Backlog());
         this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
             public void renew(boolean isRetry) {
@@ -151,8 +161,9 @@ public final class ClientAppender {
         }
         if (isForService(append)) {
             shedder.queued();
-        } else {
-            pace.lowerMaximum(PacedWindow.MAX_COMMANDS); // the client may hold a lock
+        } else if (!mayHoldLock) {
+            mayHoldLock = true;
+            pace.protectLocks();
         }
         waiting.add(append);
     }
@@ -396,10 +407,7 @@ public final class ClientAppender {
         window.remove(sequence);
         RaftException failure = halt != null ? halt : append.notDoneIn(outcome);
         if (isForService(append)) {
-            pace.completed(loop.nanoTime());
-        }
-        if (isForService(append) && failure == null) {
-            shedder.completed(1);
+            measure(append, failure);
         }
         if (failure != null) {
             completer.fail(append, failure);
@@ -408,6 +416,23 @@ public final class ClientAppender {
             completer.succeed(command, outcome);
         } else {
             completer.fail(append, append.outcomeLost());
+        }
+    }
+
+    private void measure(ClientAppend command, @Nullable RaftException failure) {
+        long nowNanos = loop.nanoTime();
+        if (failure != null) {
+            if (OverloadRule.LATE.equals(failure.getMessage())) {
+                shedder.rejectedByLeader(command);
+            }
+            return; // the command has not run, so it says nothing about the service's rate
+        }
+        pace.completed(nowNanos);
+        shedder.completed(1);
+        if (!mayHoldLock) {
+            quickestNanos = Math.min(
+                    quickestNanos, Objects.requireNonNull(command.times()).waitedNanos(nowNanos));
+            pace.allowLatency(quickestNanos);
         }
     }
 
@@ -526,7 +551,7 @@ public final class ClientAppender {
         }
         if (isForService(next)) {
             boolean isAdmitted = pace.admits(window.size(), loop.nanoTime());
-            if (!isAdmitted) {
+            if (!isAdmitted && (mayHoldLock || shedder.isOverloaded())) {
                 return false;
             }
         }

@@ -1,5 +1,6 @@
 package dev.pando.internal.command;
 
+import dev.pando.internal.limit.LeavingCallers;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet.Append.Timeouts;
 import java.util.ArrayList;
@@ -20,20 +21,18 @@ import java.util.function.ToLongFunction;
  *   <li>It fails the unsent commands that the {@link OverloadRule} finds late. That costs no log entry.
  *   <li>It tells the leader of the sent commands whose callers have given up.
  *   <li>It reorders the commands that allow it, while callers leave earlier than they have stated, as HTTP clients do.
- *       In arrival order, each command would start just before its caller leaves. The newest go first instead, after
- *       those that have outwaited the callers that left.
+ *       {@link LeavingCallers} has the order.
  * </ul>
  *
  * <p>Runs on the event loop of the client or member that sends the commands, except where a method says otherwise.
  */
 public final class CallShedder<T extends InflightWindow.Item> {
-    /** A caller has outwaited those that left once it has waited this many times as long. */
-    private static final double OUTWAITING_FACTOR = 1.5;
-
     private final EventLoop loop;
     private final InflightWindow<T> window;
+    private final PacedWindow pace;
     private final Sender<T> sender;
     private final OverloadRule rule = new OverloadRule();
+    private final LeavingCallers leaving = new LeavingCallers();
     private final AtomicBoolean isWithdrawalQueued = new AtomicBoolean();
 
     private boolean isSweepScheduled;
@@ -43,11 +42,6 @@ public final class CallShedder<T extends InflightWindow.Item> {
 
     private long sampleStartNanos;
     private int completedInSample;
-
-    /** For how long the last caller that left early had waited; 0 if none has left within that time. */
-    private long leftAfterNanos;
-
-    private long leftAtNanos;
 
     /** The session's sender. */
     public interface Sender<T extends InflightWindow.Item> {
@@ -60,7 +54,8 @@ public final class CallShedder<T extends InflightWindow.Item> {
         void update(Timeouts timeouts);
     }
 
-    public CallShedder(EventLoop loop, InflightWindow<T> window, Sender<T> sender) {
+    public CallShedder(EventLoop loop, InflightWindow<T> window, PacedWindow pace, Sender<T> sender) {
+        this.pace = pace;
         this.loop = loop;
         this.window = window;
         this.sender = sender;
@@ -104,21 +99,28 @@ public final class CallShedder<T extends InflightWindow.Item> {
         completedInSample += commands;
     }
 
+    /** Notes that the leader has rejected a command as late. */
+    public void rejectedByLeader(T command) {
+        CallTimes times = command.times();
+        if (times != null && times.timeoutNanos() != CallTimes.NO_TIMEOUT && !rule.isOverloaded()) {
+            rule.defeated(times.timeoutNanos(), loop.nanoTime());
+        }
+    }
+
+    public boolean isOverloaded() {
+        return rule.isOverloaded();
+    }
+
     private void sweep() {
         isSweepScheduled = false;
         long nowNanos = loop.nanoTime();
         SendQueue<T> unsent = sender.unsent();
         sample(nowNanos, /* isBacklogged= */ !unsent.isEmpty());
         withdrawSent();
-        if (nowNanos - leftAtNanos > leftAfterNanos) {
-            leftAfterNanos = 0;
-        }
-        if (leftAfterNanos > 0) {
+        if (leaving.areLeaving(nowNanos)) {
             putNewestFirst(unsent, nowNanos);
         }
-        if (!unsent.isEmpty()) {
-            shed(unsent, nowNanos);
-        }
+        shed(unsent, nowNanos);
         if (unsent.isEmpty() && window.isEmpty()) {
             rule.reset();
         } else {
@@ -130,7 +132,9 @@ public final class CallShedder<T extends InflightWindow.Item> {
         if (isSampling && isBacklogged && completedInSample == 0) {
             return; // the sample continues until a command completes
         }
-        if (isSampling && isBacklogged) {
+        if (pace.isBottleneck()) {
+            rule.forgetRate(); // the rate is that of the growing window, and not of the service
+        } else if (isSampling && isBacklogged) {
             rule.sample(completedInSample, nowNanos - sampleStartNanos);
         }
         isSampling = isBacklogged;
@@ -158,16 +162,15 @@ public final class CallShedder<T extends InflightWindow.Item> {
     private void noteLeaving(CallTimes times) {
         times.isWithdrawn = true;
         if (times.mayReorder()) {
-            leftAtNanos = loop.nanoTime();
-            leftAfterNanos = times.waitedNanos(leftAtNanos);
+            long nowNanos = loop.nanoTime();
+            leaving.noteLeaving(times.waitedNanos(nowNanos), nowNanos);
         }
     }
 
     private void putNewestFirst(SendQueue<T> unsent, long nowNanos) {
-        double outwaitedNanos = leftAfterNanos * OUTWAITING_FACTOR;
         ToLongFunction<T> rank = append -> {
             long waitedNanos = Objects.requireNonNull(append.times()).waitedNanos(nowNanos);
-            return waitedNanos > outwaitedNanos ? -waitedNanos : waitedNanos;
+            return leaving.areOutwaitedBy(waitedNanos) ? -waitedNanos : waitedNanos;
         };
         unsent.sort(CallShedder::mayReorder, Comparator.comparingLong(rank));
     }

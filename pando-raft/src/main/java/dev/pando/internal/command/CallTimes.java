@@ -72,7 +72,7 @@ public final class CallTimes {
         return mayReorder;
     }
 
-    long waitedNanos(long nowNanos) {
+    public long waitedNanos(long nowNanos) {
         return nowNanos - startNanos;
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The duration of a handler is not known before it runs, so a prediction alone could reject calls that would have
  * succeeded. A call is therefore judged only once commands have really waited for most of its timeout. After a
  * rejection, the queue is kept well below that timeout, so that the admitted calls do not complete at the last moment.
+ * That state ends after a few timeouts, and then needs new proof, because its own rejections prove nothing.
  */
 public final class OverloadRule {
     /** How often a backlog is examined. This interval also slows callers that retry a rejection immediately. */
@@ -32,6 +33,10 @@ public final class OverloadRule {
     private static final double TIMEOUT_TOLERANCE = 1.1;
 
     private static final long MIN_OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** For how many timeouts one proof counts. */
+    private static final int PROOF_TIMEOUTS = 5;
+
     private static final int MIN_SAMPLES = 3;
     private static final int MAX_SAMPLES = 16;
 
@@ -46,6 +51,7 @@ public final class OverloadRule {
     /** The longest timeout that the current overload has defeated; 0 if there is no overload. */
     private long defeatedTimeoutNanos;
 
+    private long provenNanos;
     private long lastRejectionNanos;
     private long longestWaitNanos;
     private long nowNanos;
@@ -76,16 +82,33 @@ public final class OverloadRule {
 
     /** Forgets the backlog, which has ended. */
     public void reset() {
+        forgetRate();
+        defeatedTimeoutNanos = 0;
+    }
+
+    void forgetRate() {
         samples = 0;
         commandNanos = 0;
-        defeatedTimeoutNanos = 0;
+    }
+
+    /** Records proof that the backlog is too long for a timeout. */
+    void defeated(long timeoutNanos, long atNanos) {
+        defeatedTimeoutNanos = Math.max(defeatedTimeoutNanos, timeoutNanos);
+        provenNanos = atNanos;
+        lastRejectionNanos = atNanos;
+    }
+
+    boolean isOverloaded() {
+        return defeatedTimeoutNanos > 0;
     }
 
     /** @param oldestWaitNanos for how long the backlog's oldest command has waited */
     public void beginSweep(long sweepNanos, long oldestWaitNanos) {
         nowNanos = sweepNanos;
         longestWaitNanos = oldestWaitNanos;
-        if (nowNanos - lastRejectionNanos > MIN_OVERLOAD_NANOS + 2 * commandNanos) {
+        boolean hasEnded = nowNanos - lastRejectionNanos > MIN_OVERLOAD_NANOS + 2 * commandNanos;
+        boolean needsProof = (nowNanos - provenNanos) / PROOF_TIMEOUTS > defeatedTimeoutNanos;
+        if (hasEnded || needsProof) {
             defeatedTimeoutNanos = 0;
         }
     }
@@ -108,7 +131,9 @@ public final class OverloadRule {
         boolean isLate = (ahead + 1) * commandNanos > allowedNanos;
         if (isLate) {
             lastRejectionNanos = nowNanos;
-            defeatedTimeoutNanos = hasProof ? Math.max(defeatedTimeoutNanos, timeoutNanos) : defeatedTimeoutNanos;
+        }
+        if (isLate && hasProof) {
+            defeated(timeoutNanos, nowNanos);
         }
         return isLate;
     }

@@ -24,6 +24,7 @@ public final class PacedWindow {
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private int maxCommands;
+    private long periodNanos = PERIOD_NANOS;
     private int limit = INITIAL_COMMANDS;
     private boolean isHoldingBack;
 
@@ -43,19 +44,31 @@ public final class PacedWindow {
         this.maxCommands = maxCommands;
     }
 
-    public void lowerMaximum(int commands) {
-        maxCommands = Math.min(maxCommands, commands);
+    /** Switches to the limits of a session that may have a lock. */
+    public void protectLocks() {
+        maxCommands = MAX_COMMANDS;
+        periodNanos = PERIOD_NANOS;
         limit = Math.min(limit, maxCommands);
     }
 
     /** Returns whether another command may be sent while this many appends are in flight. */
     public boolean admits(int inFlight, long nowNanos) {
-        boolean isStalled = Math.abs(nowNanos - progressNanos) >= PERIOD_NANOS; // the clock's origin is arbitrary
+        boolean isStalled = Math.abs(nowNanos - progressNanos) >= periodNanos; // the clock's origin is arbitrary
         if (isStalled && inFlight == 0) {
             restart(nowNanos);
         }
         isHoldingBack = inFlight >= (isStalled ? Math.min(limit, INITIAL_COMMANDS) : limit);
         return !isHoldingBack;
+    }
+
+    /** Returns whether most of the window has just completed at once, so that a larger one will complete more. */
+    public boolean isBottleneck() {
+        return completedInBurst > 1 && 2 * completedInBurst >= limit && limit < maxCommands;
+    }
+
+    /** Makes a period span the time that a command needs even without a queue, as on a slow network. */
+    public void allowLatency(long nanos) {
+        periodNanos = Math.max(PERIOD_NANOS, 2 * nanos);
     }
 
     /** Forgets the rate after an idle period. */
@@ -83,7 +96,7 @@ public final class PacedWindow {
 
     /** A period ends only between bursts, so that none is counted in halves. */
     private void startBurst(long nowNanos) {
-        long periods = Math.abs(nowNanos - periodStartNanos) / PERIOD_NANOS;
+        long periods = Math.abs(nowNanos - periodStartNanos) / periodNanos;
         if (periods > 0) {
             justifiedLimit = Math.max(completedInPeriod / periods, 2 * largestBurstInPeriod);
             limit = (int) Math.min(limit, Math.max(LOWEST_COMMANDS, justifiedLimit));

@@ -110,10 +110,15 @@ public final class CallMemory {
             if (watch == null && allocatedBytes >= reserve.bytes() / 2) {
                 watch = reserve.tryWatch();
             }
-            if (watch != null && watch.isSpent()) {
+            if (watch == null || !watch.isSpent()) {
+                return;
+            }
+            if (reserve.isHeapMostlyFull()) {
                 throw new IllegalStateException("The heap of " + mebibytes(heapBytes) + " ran out after the call had"
                         + " received about " + mebibytes(allocatedBytes) + ". " + remedy);
             }
+            watch.close();
+            watch = reserve.tryWatch();
         }
 
         private void requireOpen() {

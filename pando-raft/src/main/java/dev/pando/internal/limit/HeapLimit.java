@@ -26,6 +26,8 @@ public enum HeapLimit {
 
     /** Results for slow clients. */
     UNSENT_RESULTS(8, Long.MAX_VALUE),
+    /** Results of queries that their clients' connections have not taken yet. */
+    UNSENT_QUERY_RESULTS(8, Long.MAX_VALUE),
 
     /** Packets for a host's groups that have fallen behind. */
     EXCESS_PACKETS(8, 64 << 20),

@@ -1,12 +1,13 @@
 package dev.pando.internal.limit;
 
 import java.lang.ref.SoftReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A softly reachable block of memory, which exists while large calls run. The JVM frees such a block before it throws
- * an {@link OutOfMemoryError}. A freed block therefore proves that the heap is exhausted, and gives all threads the
- * space to continue until those calls have failed. Thread-safe.
+ * an {@link OutOfMemoryError}. A freed block in a heap that is still mostly full therefore proves that the heap is
+ * exhausted, and gives all threads the space to continue until those calls have failed. Thread-safe.
  */
 final class HeapReserve {
     private static final long MAX_BYTES = 128 << 20;
@@ -14,6 +15,8 @@ final class HeapReserve {
     /** Small enough to need no contiguous regions. */
     private static final int CHUNK_BYTES = 32 << 10;
 
+    private final long heapBytes;
+    private final LongSupplier freeBytes;
     private final long bytes;
 
     // Guarded by this.
@@ -21,7 +24,23 @@ final class HeapReserve {
     private int watchCount;
 
     HeapReserve(long heapBytes) {
+        this(heapBytes, HeapReserve::freeBytesOfJvm);
+    }
+
+    HeapReserve(long heapBytes, LongSupplier freeBytes) {
+        this.heapBytes = heapBytes;
+        this.freeBytes = freeBytes;
         this.bytes = Math.min(MAX_BYTES, heapBytes / 16);
+    }
+
+    private static long freeBytesOfJvm() {
+        Runtime jvm = Runtime.getRuntime();
+        return jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory();
+    }
+
+    /** ZGC also frees the block if garbage arises faster than it collects. Much of the heap is free afterwards. */
+    boolean isHeapMostlyFull() {
+        return freeBytes.getAsLong() < heapBytes / 3;
     }
 
     long bytes() {
@@ -49,9 +68,7 @@ final class HeapReserve {
     /** Returns null if the block is missing, and cannot be allocated safely before the next garbage collection. */
     synchronized @Nullable Watch tryWatch() {
         if (block.get() == null) {
-            Runtime jvm = Runtime.getRuntime();
-            long freeBytes = jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory();
-            if (freeBytes < 2 * bytes) {
+            if (freeBytes.getAsLong() < 2 * bytes) {
                 return null;
             }
             block = new SoftReference<>(new byte[(int) (bytes / CHUNK_BYTES)][CHUNK_BYTES]);

@@ -1,5 +1,6 @@
 package dev.pando.internal.service;
 
+import dev.pando.NotDoneException;
 import dev.pando.Status.Failure;
 import java.util.random.RandomGenerator;
 
@@ -36,6 +37,9 @@ public interface Evaluation {
      * the thread is interrupted. If it does not return then, {@link Evaluator#onAbandoned} follows on another thread.
      */
     void startCall(long timeoutNanos);
+
+    /** @throws NotDoneException if the caller of the command that is being evaluated has stopped waiting */
+    default void requireCaller() {}
 
     /** Returns whether the current call has timed out, or the batch will not be appended. */
     boolean isCancelled();

@@ -156,7 +156,7 @@ public final class MemberSession {
         this.retryTicks = retryTicks;
         this.precheck = precheck;
         this.route = route;
-        this.shedder = new CallShedder<>(loop, window, new Backlog());
+        this.shedder = new CallShedder<>(loop, window, pace, new Backlog());
     }
 
     private final class Backlog implements CallShedder.Sender<PendingAppend<?>> {

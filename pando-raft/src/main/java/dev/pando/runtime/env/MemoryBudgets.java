@@ -17,6 +17,7 @@ public final class MemoryBudgets {
     private final SharedBudget backlog;
     private final SharedBudget pendingAppends;
     private final SharedBudget unsentResults;
+    private final SharedBudget unsentQueryResults;
     private final SharedBudget waitingQueries;
     private final ResultBudget cachedResults;
     private final HeapMonitor heap;
@@ -27,6 +28,7 @@ public final class MemoryBudgets {
         this.backlog = new SharedBudget(HeapLimit.BACKLOG.bytes(heapBytes));
         this.pendingAppends = new SharedBudget(HeapLimit.PENDING_APPENDS.bytes(heapBytes));
         this.unsentResults = new SharedBudget(HeapLimit.UNSENT_RESULTS.bytes(heapBytes));
+        this.unsentQueryResults = new SharedBudget(HeapLimit.UNSENT_QUERY_RESULTS.bytes(heapBytes));
         this.waitingQueries = new SharedBudget(HeapLimit.WAITING_QUERIES.bytes(heapBytes));
         this.cachedResults = new ResultBudget(HeapLimit.CACHED_RESULTS.bytes(heapBytes));
         this.heap = new HeapMonitor(heapBytes);
@@ -45,6 +47,7 @@ public final class MemoryBudgets {
                 new BudgetShare(backlog),
                 new BudgetShare(pendingAppends),
                 host == null ? BudgetShare.UNLIMITED : new BudgetShare(unsentResults),
+                new BudgetShare(unsentQueryResults),
                 new BudgetShare(waitingQueries));
     }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param backlog entries that wait for the disk or for a quorum
  * @param pending appends that the application has made and that have not completed
  * @param results command results that wait for a slow client
+ * @param queryResults query results that wait for a slow client
  * @param waits clients' queries that wait for a change
  */
 public record ReplicaBudgets(
@@ -20,11 +21,12 @@ public record ReplicaBudgets(
         BudgetShare backlog,
         BudgetShare pending,
         BudgetShare results,
+        BudgetShare queryResults,
         BudgetShare waits) {
 
     /** For a simulated member that is not on a host. */
     public static final ReplicaBudgets UNSHARED =
-            new ReplicaBudgets(null, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED);
+            new ReplicaBudgets(null, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED);
 
     /** Returns all bytes to the process. */
     public void close() {
@@ -32,6 +34,7 @@ public record ReplicaBudgets(
         backlog.close();
         pending.close();
         results.close();
+        queryResults.close();
         waits.close();
     }
 }

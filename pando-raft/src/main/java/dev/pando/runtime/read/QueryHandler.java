@@ -47,8 +47,7 @@ public final class QueryHandler {
     public void fromClient(Connection connection, ClientShare share, Packet.Query query) {
         QueryResponder responder = responders.get(connection);
         if (responder == null) {
-            responder = new QueryResponder(
-                    node.loop(), connection, share, node.budgets().waits(), node.group(), memberQueries);
+            responder = new QueryResponder(node.loop(), connection, share, node.budgets(), node.group(), memberQueries);
             responders.put(connection, responder);
         }
         QueryResponder.Slot slot = responder.admit(query);

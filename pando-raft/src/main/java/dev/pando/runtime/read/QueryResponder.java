@@ -6,6 +6,7 @@ import dev.pando.internal.command.QueryOutcome;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.env.BudgetShare;
+import dev.pando.runtime.env.ReplicaBudgets;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
@@ -22,13 +23,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the query responses of one client connection, with back-pressure. A response waits until the connection takes
- * it, and further queries wait, without running, while responses do. So no response is dropped, and a slow link holds
+ * it, and further queries wait, without running, while responses do. So a slow link holds
  * at most one result plus twice {@link #HIGH_WATER_BYTES}. On a host, the client's {@link ClientShare} also limits
- * all its channels together. Runs on the node's loop, except where stated.
+ * all its channels together. While the process's budget for unsent results is used up, a large result is discarded and
+ * its client retries, so that clients that have paused delay only large results.
+ *
+ * <p>Runs on the node's loop, except where stated.
  */
 final class QueryResponder {
     /** The limit for unsent responses, and separately for the connection's send queue. */
     private static final int HIGH_WATER_BYTES = 1 << 20;
+
+    /** What a connection may hold even while the process's budget is used up. */
+    private static final int GUARANTEED_BYTES = 32 << 10;
 
     /** The limit for unanswered queries. A client's own window is smaller. */
     private static final int MAX_QUERY_BYTES = 16 << 20;
@@ -49,6 +56,7 @@ final class QueryResponder {
     private final Connection connection;
     private final ClientShare share;
     private final BudgetShare waitBudget;
+    private final BudgetShare resultBudget;
     private final long group;
     private final Queue<Unsent> unsent = new ArrayDeque<>();
 
@@ -82,11 +90,12 @@ final class QueryResponder {
             EventLoop loop,
             Connection connection,
             ClientShare share,
-            BudgetShare waitBudget,
+            ReplicaBudgets budgets,
             long group,
             AtomicLong memberQueries) {
         this.memberQueries = memberQueries;
-        this.waitBudget = waitBudget;
+        this.waitBudget = budgets.waits();
+        this.resultBudget = budgets.queryResults();
         this.share = share;
         this.loop = loop;
         this.connection = connection;
@@ -144,18 +153,21 @@ final class QueryResponder {
 
     /** Called by any thread. */
     private void countResponses(long bytes) {
-        unsentBytes.addAndGet(bytes);
+        long heldBytes = unsentBytes.addAndGet(bytes);
+        resultBudget.changed(heldBytes - bytes, heldBytes);
         share.add(Resource.RESPONSE_BYTES, bytes);
     }
 
     /** Called by any thread. */
     private boolean hasResponseCapacity() {
-        return unsentBytes.get() < HIGH_WATER_BYTES && share.hasCapacity(Resource.RESPONSE_BYTES);
+        long limitBytes = Math.max(GUARANTEED_BYTES, resultBudget.limit(HIGH_WATER_BYTES));
+        return unsentBytes.get() < limitBytes && share.hasCapacity(Resource.RESPONSE_BYTES);
     }
 
+    /** The packets of a response share one array, so its memory is free only after the last one. */
     private void release(Unsent response) {
-        countResponses(-size(response.packet()));
         if (response.answered() != null) {
+            countResponses(-response.answered().responseBytes);
             response.answered().count(-1);
         }
     }
@@ -189,6 +201,14 @@ final class QueryResponder {
         }
     }
 
+    private static long size(List<Packet> response) {
+        long bytes = 0;
+        for (Packet packet : response) {
+            bytes += size(packet);
+        }
+        return bytes;
+    }
+
     private static long size(Packet packet) {
         long content = 0;
         if (packet instanceof Packet.QueryReply reply) {
@@ -208,6 +228,7 @@ final class QueryResponder {
 
         private final Packet.Query request;
         private volatile boolean isWithdrawn;
+        private long responseBytes;
 
         /** The result of the latest run. */
         private CompletableFuture<QueryOutcome> result = new CompletableFuture<>();
@@ -272,8 +293,10 @@ final class QueryResponder {
         }
 
         /** Sends the response, which must not be empty. Called by any thread. */
-        void respond(List<Packet> response) {
-            response.forEach(packet -> countResponses(size(packet)));
+        void respond(List<Packet> wanted) {
+            boolean fits = size(wanted) <= GUARANTEED_BYTES || resultBudget.limit(Long.MAX_VALUE) > 0;
+            List<Packet> response = fits ? wanted : QueryResponses.cannotHold(request);
+            countResponses(size(response));
             boolean isLone = !mayWait && memberQueries.get() == 1;
             if (isLone) { // there is nothing to batch the response with, so no other thread is woken
                 loop.executeHere(() -> send(response, /* writesHere= */ true));
@@ -284,6 +307,7 @@ final class QueryResponder {
 
         private void send(List<Packet> response, boolean writesHere) {
             unanswered.remove(request.requestId(), this);
+            responseBytes = size(response);
             for (int i = 0; i < response.size(); i++) {
                 unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? this : null));
             }

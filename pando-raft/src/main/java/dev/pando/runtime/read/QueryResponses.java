@@ -57,6 +57,11 @@ final class QueryResponses {
         return List.of(Rejections.response(query.requestId(), Packet.Refusal.Code.BUSY, why));
     }
 
+    static List<Packet> cannotHold(Packet.Query query) {
+        String why = "The member's heap holds no more large results, until other clients have received theirs; retry.";
+        return List.of(Rejections.response(query.requestId(), Packet.Refusal.Code.BUSY, why));
+    }
+
     static List<Packet> invalid(Packet.Query query, String why) {
         return List.of(Rejections.response(query.requestId(), Packet.Refusal.Code.INVALID, why));
     }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 final class CallMemoryTest {
     private static final long MIB = 1 << 20;
 
-    private final HeapReserve reserve = new HeapReserve(15 * MIB);
+    private long freeBytes = 3 * MIB;
+    private final HeapReserve reserve = new HeapReserve(15 * MIB, () -> freeBytes);
 
     /** Has a budget of 10 MiB. */
     private final CallMemory memory = new CallMemory(15 * MIB, reserve);
@@ -59,6 +60,19 @@ final class CallMemoryTest {
 
         holding(9 * MIB);
         assertThatThrownBy(() -> holding(2 * MIB)).isInstanceOf(OverloadedException.class);
+    }
+
+    @Test
+    void reserveThatIsFreedInAMostlyEmptyHeapIsRenewed() {
+        CallMemory.Share large = memory.open("Use less.");
+        large.allocated(100 * MIB);
+        freeBytes = 10 * MIB;
+        reserve.free();
+        assertThatCode(() -> large.allocated(MIB)).doesNotThrowAnyException();
+
+        freeBytes = 3 * MIB;
+        reserve.free();
+        assertThatIllegalStateException().isThrownBy(() -> large.allocated(MIB));
     }
 
     @Test

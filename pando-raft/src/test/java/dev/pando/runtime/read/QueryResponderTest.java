@@ -7,6 +7,7 @@ import dev.pando.host.mux.ClientShares;
 import dev.pando.internal.channel.ClientShare;
 import dev.pando.internal.limit.SharedBudget;
 import dev.pando.runtime.env.BudgetShare;
+import dev.pando.runtime.env.ReplicaBudgets;
 import dev.pando.runtime.read.QueryResponder.Slot;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The limit that a host sets for the unsent query results of all of a client's channels together. */
+/** The limits for unsent query results: that of a process, and that of a host for all of a client's channels. */
 final class QueryResponderTest {
     private static final Packet.Query QUERY = new Packet.Query(1, 0, Packet.Query.Freshness.LOCAL, new byte[0]);
     private static final Packet LARGE_RESULT = new Packet.QueryReply(1, new byte[Packet.QueryReply.MAX_BYTES]);
@@ -31,12 +32,20 @@ final class QueryResponderTest {
     private final ClientShare share = ClientShares.limited();
     private final SharedBudget waitBudget = new SharedBudget(64 << 10);
 
+    private BudgetShare resultBudget = BudgetShare.UNLIMITED;
+
+    private ReplicaBudgets budgets() {
+        BudgetShare none = BudgetShare.UNLIMITED;
+        return new ReplicaBudgets(null, none, none, none, none, resultBudget, new BudgetShare(waitBudget));
+    }
+
     /** A channel that takes nothing until it is unblocked. */
     private final class BlockedChannel implements Connection {
-        final QueryResponder responder = new QueryResponder(
-                new VirtualLoop(scheduler), this, share, new BudgetShare(waitBudget), 0, memberQueries);
+        final QueryResponder responder =
+                new QueryResponder(new VirtualLoop(scheduler), this, share, budgets(), 0, memberQueries);
         boolean isBlocked = true;
         int flushes;
+        final List<Packet> sent = new ArrayList<>();
 
         @Override
         public void flush() {
@@ -45,6 +54,9 @@ final class QueryResponderTest {
 
         @Override
         public boolean send(long group, Packet packet) {
+            if (!isBlocked) {
+                sent.add(packet);
+            }
             return !isBlocked;
         }
 
@@ -94,6 +106,34 @@ final class QueryResponderTest {
         }
         runASecond();
         assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void whilePausedClientsHoldTheProcessBudgetOnlyLargeResultsAreRefused() {
+        SharedBudget process = new SharedBudget(Packet.QueryReply.MAX_BYTES);
+        resultBudget = new BudgetShare(process);
+        Packet smallResult = new Packet.QueryReply(1, new byte[1_000]);
+        BlockedChannel paused = new BlockedChannel();
+        paused.responder.admit(QUERY).respond(List.of(LARGE_RESULT));
+        BlockedChannel healthy = new BlockedChannel();
+        healthy.isBlocked = false;
+        runASecond();
+
+        for (Packet result : List.of(LARGE_RESULT, smallResult)) {
+            Slot slot = healthy.responder.admit(QUERY);
+            assertThat(slot.hasCapacity()).isTrue();
+            slot.respond(List.of(result));
+            runASecond();
+        }
+        paused.close();
+        healthy.responder.admit(QUERY).respond(List.of(LARGE_RESULT));
+        runASecond();
+
+        assertThat(healthy.sent.get(0)).isInstanceOfSatisfying(Packet.Refused.class, refused -> assertThat(
+                        refused.refusal().code())
+                .isEqualTo(Packet.Refusal.Code.BUSY));
+        assertThat(healthy.sent).hasSize(3).endsWith(smallResult, LARGE_RESULT);
+        assertThat(process.freeBytes()).isEqualTo(Packet.QueryReply.MAX_BYTES);
     }
 
     @Test

@@ -15,8 +15,9 @@ import java.util.Set;
  * @param objectBytes the size of an object, without its values
  * @param propertyBytes the size of a map's entry and key, without their text; 0 if the type has no maps
  * @param elementBytes the size of a place in a collection
+ * @param smallNumberBytes the size of an integer with one or two digits, whose box the JVM may share
  */
-public record DecodedSize(int objectBytes, int propertyBytes, int elementBytes, int numberBytes) {
+public record DecodedSize(int objectBytes, int propertyBytes, int elementBytes, int numberBytes, int smallNumberBytes) {
     private static final int HEADER_BYTES = 16;
     private static final int FIELD_BYTES = 4;
     private static final int STRING_BYTES = 46;
@@ -29,9 +30,13 @@ public record DecodedSize(int objectBytes, int propertyBytes, int elementBytes, 
     /** The first array of a list or a map that is not empty. */
     private static final int FIRST_ARRAY_BYTES = 64;
 
+    /** These are no numbers, or share the boxes of small values. */
+    private static final Set<Class<?>> NOT_ALLOCATED =
+            Set.of(String.class, Boolean.class, Byte.class, Short.class, Integer.class, Long.class);
+
     /** For JSON of any shape, such as a tree. */
-    public static final DecodedSize OF_TREE =
-            new DecodedSize(MAP_BYTES, ENTRY_BYTES + STRING_BYTES, HEADER_BYTES + LIST_ELEMENT_BYTES, DECIMAL_BYTES);
+    public static final DecodedSize OF_TREE = new DecodedSize(
+            MAP_BYTES, ENTRY_BYTES + STRING_BYTES, HEADER_BYTES + LIST_ELEMENT_BYTES, DECIMAL_BYTES, DECIMAL_BYTES);
 
     static DecodedSize of(JavaType type) {
         Set<Class<?>> parts = Types.partsWithFieldsOf(type);
@@ -43,11 +48,20 @@ public record DecodedSize(int objectBytes, int propertyBytes, int elementBytes, 
                 .mapToInt(part -> part.getDeclaredFields().length)
                 .max()
                 .orElse(0);
+        int numberBytes = hasDecimals ? DECIMAL_BYTES : HEADER_BYTES;
+        boolean allocatesEveryNumber = isOpen || hasDecimals || parts.stream().anyMatch(DecodedSize::isAlwaysAllocated);
+        boolean hasBoxes = allocatesEveryNumber || has(parts, Number.class);
         return new DecodedSize(
                 Math.max(hasMaps ? MAP_BYTES : 0, HEADER_BYTES + FIELD_BYTES * mostFields),
                 hasMaps ? OF_TREE.propertyBytes : 0,
                 has(parts, Set.class) ? ENTRY_BYTES : isOpen ? OF_TREE.elementBytes : LIST_ELEMENT_BYTES,
-                hasDecimals ? DECIMAL_BYTES : HEADER_BYTES);
+                hasBoxes ? numberBytes : FIELD_BYTES,
+                allocatesEveryNumber ? numberBytes : FIELD_BYTES);
+    }
+
+    /** Returns whether a class of the JDK may become a new object for any number, as a Double or an Instant does. */
+    private static boolean isAlwaysAllocated(Class<?> type) {
+        return Types.isScalar(type) && Types.isOfJdk(type) && !type.isPrimitive() && !NOT_ALLOCATED.contains(type);
     }
 
     private static boolean has(Set<Class<?>> parts, Class<?> kind) {
@@ -81,12 +95,22 @@ public record DecodedSize(int objectBytes, int propertyBytes, int elementBytes, 
             } else if (character == '[') {
                 bytes += LIST_BYTES + (isEmpty(json, next) ? 0 : FIRST_ARRAY_BYTES);
             } else if (isDigit && !isInNumber) {
-                bytes += numberBytes;
+                bytes += isSmallNumber(json, position) ? smallNumberBytes : numberBytes;
             }
             isInNumber = isDigit || (isInNumber && character == '.');
             position = next;
         }
         return Math.max(highestBytes, bytes);
+    }
+
+    private static boolean isSmallNumber(byte[] json, int start) {
+        int end = Math.min(json.length, start + 3);
+        for (int i = start + 1; i < end; i++) {
+            if (json[i] == ',' || json[i] == ']' || json[i] == '}') {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** No comma precedes the first property. */

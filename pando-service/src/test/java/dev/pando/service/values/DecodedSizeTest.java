@@ -48,6 +48,21 @@ final class DecodedSizeTest {
         assertThat(bytesPerElement(Trees.class, "{}")).isBetween(84L, 120L);
     }
 
+    record Counts(List<Integer> values) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // applications declare such records
+    record Samples(double[] values) {}
+
+    record Prices(List<Double> values) {}
+
+    @Test
+    void numbersCountAsObjectsOnlyIfTheyGetOne() {
+        assertThat(bytesPerElement(Counts.class, "42")).isBetween(4L, 10L);
+        assertThat(bytesPerElement(Counts.class, "420")).isBetween(20L, 30L);
+        assertThat(bytesPerElement(Samples.class, "4.25")).isBetween(8L, 10L);
+        assertThat(bytesPerElement(Prices.class, "4")).isBetween(20L, 30L);
+    }
+
     @Test
     void namesOfARecordsComponentsCostNothing() {
         assertThat(bytesPerElement(Points.class, "{'firstCoordinate':1,'secondCoordinate':2}"))

@@ -32,21 +32,29 @@ final class OverloadTest extends EvaluationScenario {
         FOLLOWER,
         CLIENT,
         CLIENT_OF_FOLLOWER,
+        CLIENT_WITHOUT_LOCKS,
         MANY_CLIENTS
     }
 
     private final class Call {
         final long startMs = cluster.nowMillis();
+        final CompletableFuture<String> future;
         final TimedCall timed;
         long tookMs = -1;
         Throwable failure;
 
         Call(CompletableFuture<String> future) {
+            this.future = future;
             timed = (TimedCall) ((TimedCall.Source) future).newResult();
             CompletableFuture<String> unused = future.whenComplete((result, thrown) -> {
                 tookMs = cluster.nowMillis() - startMs;
                 failure = thrown;
             });
+        }
+
+        @Override
+        public String toString() {
+            return "at " + startMs + " after " + tookMs + " ms: " + (failure == null ? "done" : failure.getMessage());
         }
 
         boolean hasSucceededWithin(long ms) {
@@ -60,8 +68,13 @@ final class OverloadTest extends EvaluationScenario {
         }
         for (int i = 0; i < (route == Route.MANY_CLIENTS ? 100 : 1); i++) {
             clients.add(startClient(cluster.machine(), route == Route.CLIENT ? leader : second, SESSION_TTL_MS));
-            cluster.await(clients.get(i).submit(URGENT_SUM, 1L));
+            ThreadlessClient client = clients.get(i);
+            CompletableFuture<?> opening = route == Route.CLIENT_WITHOUT_LOCKS
+                    ? client.submit(EvaluatedList.TYPE, "opening")
+                    : client.submit(URGENT_SUM, 1L);
+            cluster.await(opening);
         }
+        list.runs.clear();
         return command -> clients.get(calls.size() % clients.size()).submit(EvaluatedList.TYPE, command);
     }
 
@@ -129,6 +142,45 @@ final class OverloadTest extends EvaluationScenario {
         cluster.runFor(30_000);
 
         assertThat(calls).allMatch(call -> call.hasSucceededWithin(30_000));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FOLLOWER", "CLIENT", "CLIENT_WITHOUT_LOCKS"})
+    void quickCommandsBesideAnotherSessionsSlowOnesAreNotRejected(Route kind) {
+        var route = open(kind);
+        list.duringEachRun(
+                () -> cluster.block(list.runs.get(list.runs.size() - 1).equals("slow") ? 1_100 : 0));
+        Stream.generate(() -> "slow").limit(8).forEach(command -> submit(third, command));
+        Stream.generate(() -> "quick").limit(50).forEach(command -> call(route, command, 10_000));
+
+        cluster.runFor(12_000);
+
+        assertThat(calls).allMatch(call -> call.hasSucceededWithin(10_000));
+    }
+
+    @Test
+    void rejectionsEndAfterAStallIfTheCallersFitTheirTimeout() {
+        var route = open(Route.FOLLOWER);
+        list.duringEachRun(() -> cluster.block(HANDLER_MS));
+        long endMs = cluster.nowMillis() + 25_000;
+        Stream.generate(() -> route).limit(20).forEach(same -> callUntil(same, endMs));
+        list.duringFirstRun("stall", () -> cluster.block(1_000));
+        cluster.schedule(3_000, () -> submit(third, "stall"));
+
+        cluster.runFor(30_000);
+
+        assertThat(calls).anyMatch(call -> call.failure != null);
+        assertThat(calls.stream().filter(call -> call.startMs > endMs - 5_000))
+                .isNotEmpty()
+                .allMatch(call -> call.hasSucceededWithin(TIMEOUT_MS));
+    }
+
+    private void callUntil(Function<String, CompletableFuture<String>> route, long endMs) {
+        if (cluster.nowMillis() < endMs) {
+            CompletableFuture<String> unused = call(route, "work", TIMEOUT_MS)
+                    .future
+                    .whenComplete((result, failure) -> cluster.schedule(1, () -> callUntil(route, endMs)));
+        }
     }
 
     @Test

@@ -297,6 +297,14 @@ public final class BatchEvaluator implements EffectSource {
         }
 
         @Override
+        public void requireCaller() {
+            String rejection = Objects.requireNonNull(command).rejection(loop.nanoTime());
+            if (rejection != null) {
+                throw new NotDoneException(rejection);
+            }
+        }
+
+        @Override
         public long nanoTime() {
             return loop.nanoTime();
         }

@@ -4,6 +4,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.call.QueryCancellation;
+import dev.pando.internal.limit.LeavingCallers;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.Evaluator;
@@ -14,9 +15,8 @@ import dev.pando.runtime.statemachine.instance.MachineUse;
 import dev.pando.runtime.statemachine.lifecycle.MachineLifecycle;
 import dev.pando.runtime.statemachine.overdue.AbandonedRuns;
 import dev.pando.runtime.statemachine.overdue.TimedRun;
+import dev.pando.runtime.statemachine.query.ReadQueue.Arrival;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,16 +54,19 @@ final class ConcurrentReads {
     private final MachineLifecycle lifecycle;
     private final AbandonedRuns abandoned;
 
-    /** The retries of the reads that could not begin, because too many were open. */
-    private final Set<Runnable> postponed = new LinkedHashSet<>();
-
     /** Whether a read may be postponed. Read by the workers. */
     private volatile boolean hasPostponed;
 
     private int openCount;
+    private long arrivals;
 
     // Guarded by this.
-    private final ArrayDeque<OpenRead> queued = new ArrayDeque<>();
+    private final LeavingCallers leaving = new LeavingCallers();
+    private final ReadQueue<OpenRead> queued = new ReadQueue<>(leaving);
+
+    /** The retries of the reads that could not begin, because too many were open. */
+    private final ReadQueue<Runnable> postponed = new ReadQueue<>(leaving);
+
     private final ArrayDeque<Worker> idleWorkers = new ArrayDeque<>();
 
     private int workerCount;
@@ -86,15 +89,36 @@ final class ConcurrentReads {
         this.lifecycle = lifecycle;
     }
 
+    Arrival newArrival() {
+        arrivals++;
+        return new Arrival(arrivals, loops.machines.nanoTime());
+    }
+
     boolean isFull() {
         return openCount >= MAX_OPEN;
     }
 
     /** Runs a task once a read has ended, unless the caller gives up first. */
-    void postpone(Runnable retry, CompletableFuture<?> result) {
-        postponed.add(retry);
-        hasPostponed = true;
-        result.whenComplete((value, failure) -> loops.machines.execute(() -> postponed.remove(retry)));
+    void postpone(Arrival arrival, Runnable retry, CompletableFuture<?> result) {
+        synchronized (this) {
+            postponed.add(arrival, retry);
+            hasPostponed = true;
+        }
+        result.whenComplete((value, failure) -> withdrawPostponed(arrival));
+    }
+
+    /** Called by any thread. */
+    private synchronized void withdrawPostponed(Arrival arrival) {
+        boolean wasPostponed = postponed.remove(arrival);
+        if (wasPostponed) {
+            noteLeaving(arrival);
+        }
+    }
+
+    /** Called by any thread. */
+    private synchronized void noteLeaving(Arrival arrival) {
+        long nowNanos = loops.machines.nanoTime();
+        leaving.noteLeaving(nowNanos - arrival.nanos(), nowNanos);
     }
 
     /**
@@ -104,13 +128,14 @@ final class ConcurrentReads {
      * @param onCancel runs on the state machine loop if the state machine must be closed first
      */
     void run(
+            Arrival arrival,
             HostedMachine<?, ?> machine,
             ConcurrentQueryable.Read<?> read,
             CompletableFuture<?> result,
             Reporter reporter,
             Runnable onCancel) {
         MachineUse use = lifecycle.begin(machine);
-        OpenRead task = new OpenRead(use, read, result, reporter);
+        OpenRead task = new OpenRead(arrival, use, read, result, reporter);
         openCount++;
         use.cancelled.thenRun(() -> {
             task.stopForClosing();
@@ -126,6 +151,7 @@ final class ConcurrentReads {
      * machine loop if the read is given up first.
      */
     private final class OpenRead {
+        private final Arrival arrival;
         private final MachineUse use;
         private final ConcurrentQueryable.Read<?> read;
         private final CompletableFuture<?> result;
@@ -136,7 +162,13 @@ final class ConcurrentReads {
         /** Null unless the read is a transactional service's, and has begun to run. */
         private volatile @Nullable TimedRun timed;
 
-        OpenRead(MachineUse use, ConcurrentQueryable.Read<?> read, CompletableFuture<?> result, Reporter reporter) {
+        OpenRead(
+                Arrival arrival,
+                MachineUse use,
+                ConcurrentQueryable.Read<?> read,
+                CompletableFuture<?> result,
+                Reporter reporter) {
+            this.arrival = arrival;
             this.use = use;
             this.result = result;
             this.read = read;
@@ -201,6 +233,7 @@ final class ConcurrentReads {
             if (isClosed) {
                 return;
             }
+            noteLeaving(arrival);
             cancellation.cancel();
             loops.machines.execute(this::endIfQueued);
             if (use.machine.machine() instanceof Evaluator) {
@@ -260,12 +293,12 @@ final class ConcurrentReads {
     }
 
     private synchronized boolean withdraw(OpenRead task) {
-        return queued.remove(task);
+        return queued.remove(task.arrival);
     }
 
     private void submit(OpenRead task) {
         synchronized (this) {
-            queued.add(task);
+            queued.add(task.arrival, task);
             if (idleWorkers.size() < queued.size() && workerCount < QueryThreads.MAX_WORKERS) {
                 idleWorkers.add(new Worker(loops.newQueryLoop(), loops.newQueryTracker()));
                 workerCount++;
@@ -300,7 +333,7 @@ final class ConcurrentReads {
             if (wasIdle) {
                 isWorkerWaking = false;
             }
-            task = queued.poll();
+            task = queued.poll(worker.loop.nanoTime());
             if (task == null) {
                 idleWorkers.push(worker);
                 return;
@@ -313,12 +346,18 @@ final class ConcurrentReads {
 
     private void ended(MachineUse use) {
         openCount--;
-        while (!isFull() && !postponed.isEmpty()) {
-            Runnable next = postponed.iterator().next();
-            postponed.remove(next);
-            next.run();
+        while (hasPostponed && !isFull()) {
+            Runnable next = pollPostponed();
+            if (next != null) {
+                next.run();
+            }
         }
-        hasPostponed = !postponed.isEmpty();
         lifecycle.finish(use);
+    }
+
+    private synchronized @Nullable Runnable pollPostponed() {
+        Runnable next = postponed.poll(loops.machines.nanoTime());
+        hasPostponed = !postponed.isEmpty();
+        return next;
     }
 }

@@ -335,6 +335,9 @@ public final class MachineReader {
         /** Set when the outcome is reported, which may complete {@link #result} later and on another loop. */
         private boolean isReported;
 
+        /** Null until the read first asks for a worker. */
+        private ReadQueue.@Nullable Arrival arrival;
+
         Read(MachineQuery<?> query, boolean isEncoded, CompletableFuture<?> result) {
             this.query = query;
             this.isEncoded = isEncoded;
@@ -497,8 +500,11 @@ public final class MachineReader {
                 ConcurrentQueryable<?, ?> queryable,
                 QueryTarget<?, ?> target,
                 long index) {
+            ReadQueue.Arrival first = arrival == null ? concurrent.newArrival() : arrival;
+            arrival = first;
             if (concurrent.isFull()) {
                 concurrent.postpone(
+                        first,
                         () -> whenApplied(index, () -> {
                             isReported = false;
                             run(index, true);
@@ -507,6 +513,7 @@ public final class MachineReader {
                 return;
             }
             concurrent.run(
+                    first,
                     machine,
                     machine.call(MachineCall.BEGIN_READ, () -> target.begin(queryable, query.query(), isEncoded)),
                     result,
