@@ -299,7 +299,7 @@ public final class ClientAppender {
 
     /** Small packets in flight must not delay an urgent command, or a whole batch, by a round trip. */
     private int packetLimit() {
-        if (pacer.isProbing()) {
+        if (pacer.isProbing() && !mayHoldUpRenewal()) {
             return 1;
         }
         ClientAppend next = waiting.peek();
@@ -307,6 +307,11 @@ public final class ClientAppender {
         return isDue && window.bytes() < MAX_PACKETS_IN_FLIGHT * MAX_PACKET_BYTES
                 ? 4 * MAX_PACKETS_IN_FLIGHT
                 : MAX_PACKETS_IN_FLIGHT;
+    }
+
+    /** A service's command may be waiting for its turn, which the leader moves up only if it receives the renewal. */
+    private boolean mayHoldUpRenewal() {
+        return mayHoldLock && pacer.hasTimedOut() && !window.isEmpty() && isForService(window.get(window.first()));
     }
 
     private Packet.Append atMembersLevel(Packet.Append packet) {

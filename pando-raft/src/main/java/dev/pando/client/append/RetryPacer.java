@@ -62,6 +62,11 @@ final class RetryPacer {
         return isProbing;
     }
 
+    /** Returns whether a response has been overdue since the last progress. */
+    boolean hasTimedOut() {
+        return responseTimeoutNanos > INITIAL_RESPONSE_TIMEOUT_NANOS;
+    }
+
     boolean isStalled() {
         return !link.shouldStayForQuery()
                 && link.isOverdue(progressNanos, link.timeoutNanos(ClientTimeout.APPEND_FAILOVER));

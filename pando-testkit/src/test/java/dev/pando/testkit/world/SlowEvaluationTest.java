@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slow handlers cost neither a lock, nor the leadership, nor unbounded memory. */
 @Tag("extended")
@@ -45,8 +47,10 @@ final class SlowEvaluationTest extends EvaluationScenario {
                 () -> member(leader).machine(URGENT_SUM).submitAsync(1L));
     }
 
-    @Test
-    void renewalBehindItsSessionsCommandDoesNotWaitForOtherSessions() {
+    /** After a second, the holder has also retried its command. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_500})
+    void renewalBehindItsSessionsCommandDoesNotWaitForOtherSessions(int delayMs) {
         ThreadlessClient holder = startClient(cluster.machine(), SESSION_TTL_MS);
         cluster.await(holder.submit(URGENT_SUM, 1L));
         list.duringEachRun(() -> cluster.runFor(200));
@@ -57,10 +61,12 @@ final class SlowEvaluationTest extends EvaluationScenario {
         cluster.runFor(100);
         CompletableFuture<String> own = holder.submit(EvaluatedList.TYPE, "own");
 
-        cluster.await(holder.submit(URGENT_SUM, 1L));
+        List<CompletableFuture<Long>> renewals = new ArrayList<>();
+        cluster.schedule(delayMs, () -> renewals.add(holder.submit(URGENT_SUM, 1L)));
+        cluster.await(own);
 
-        assertThat(own).isCompleted();
-        assertThat(list.runs.indexOf("own")).isLessThan(4);
+        assertThat(cluster.millisUntil(renewals.get(0))).isLessThan(500);
+        assertThat(list.runs.indexOf("own")).isLessThan(4 + delayMs / 200);
     }
 
     private void assertRenewalOvertakes(
