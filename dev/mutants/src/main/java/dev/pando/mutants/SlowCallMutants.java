@@ -6,7 +6,7 @@ import static dev.pando.mutants.SourceModule.SQLITE;
 
 import java.util.List;
 
-/** Mutants of the rules for handlers that overrun, for overload and for overdue deadlines. */
+/** Mutants of the rules for handler timeouts, overload and overdue deadlines. */
 final class SlowCallMutants {
     private SlowCallMutants() {}
 

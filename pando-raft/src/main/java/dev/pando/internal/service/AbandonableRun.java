@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One run of a transactional service's handler, which its event loop can continue without.
  *
  * <p>Java cannot end a thread, and passing each handler to another thread would be slow. A handler therefore runs on
- * its loop's thread. If it overruns, the loop gets a new thread, and the old one is <em>abandoned</em>. Three rules
+ * its loop's thread. If it times out, the loop gets a new thread, and the old one is <em>abandoned</em>. Three rules
  * keep the old thread away from the loop's state:
  *
  * <ol>

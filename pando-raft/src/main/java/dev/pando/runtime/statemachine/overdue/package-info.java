@@ -1,4 +1,4 @@
-/** Ends the handlers of transactional services that overrun, and abandons those that do not return. */
+/** Ends the handlers of transactional services that time out, and abandons those that do not return. */
 @NullMarked
 package dev.pando.runtime.statemachine.overdue;
 
