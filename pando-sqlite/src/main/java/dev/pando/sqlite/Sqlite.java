@@ -4,6 +4,15 @@ import dev.pando.MachineContext;
 import dev.pando.service.Service;
 import dev.pando.service.Store;
 import dev.pando.service.TransactionalStore;
+import dev.pando.sqlite.internal.migration.DeclaredMigration;
+import dev.pando.sqlite.internal.migration.MigrationCode;
+import dev.pando.sqlite.internal.migration.Script;
+import dev.pando.sqlite.internal.onstore.Migrations;
+import dev.pando.sqlite.internal.onstore.SqliteStore;
+import dev.pando.sqlite.internal.transactional.HandlerDataSource;
+import dev.pando.sqlite.internal.transactional.RecordedStore;
+import dev.pando.sqlite.internal.transactional.folder.ClassPathFolder;
+import dev.pando.sqlite.internal.transactional.folder.MigrationFolder;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -101,11 +110,15 @@ public final class Sqlite
      * @throws IllegalArgumentException unless the version is higher than that of the previous call
      */
     public Sqlite migration(int version, String sql) {
-        return migration(version, new Script(sql));
+        return withMigration(version, new Script(sql));
     }
 
     /** Like {@link #migration(int, String)}. A member may also run the code on an empty scratch database. */
     public Sqlite migration(int version, Migration code) {
+        return withMigration(version, Objects.requireNonNull(code, "code")::run);
+    }
+
+    private Sqlite withMigration(int version, MigrationCode code) {
         int previous = numbered.isEmpty() ? 0 : numbered.lastKey();
         if (version <= previous) {
             throw new IllegalArgumentException("Migration " + version + " cannot follow version " + previous
@@ -118,7 +131,7 @@ public final class Sqlite
                             + " would fall. The files count from 1, so give it version " + nextFree + ".");
         }
         NavigableMap<Integer, DeclaredMigration> more = new TreeMap<>(numbered);
-        more.put(version, new DeclaredMigration("", Objects.requireNonNull(code, "code")));
+        more.put(version, new DeclaredMigration("", code));
         return new Sqlite(more, files, lastImported, enforcesForeignKeys);
     }
 

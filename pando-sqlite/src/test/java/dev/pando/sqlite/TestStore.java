@@ -19,9 +19,9 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /** A store on real files, without a member. */
-final class TestStore implements MachineContext, AutoCloseable {
-    final Store<Connection, Connection> store;
-    final List<CorruptStoreException> corruptions = new ArrayList<>();
+public final class TestStore implements MachineContext, AutoCloseable {
+    public final Store<Connection, Connection> store;
+    public final List<CorruptStoreException> corruptions = new ArrayList<>();
     private final Path directory;
     private int level = 5;
 
@@ -32,31 +32,31 @@ final class TestStore implements MachineContext, AutoCloseable {
         return new Context(1, 0, version, level, new SplittableRandom(7));
     }
 
-    TestStore atLevel(int protocolLevel) {
+    public TestStore atLevel(int protocolLevel) {
         level = protocolLevel;
         return this;
     }
 
-    TestStore(Path directory, Sqlite database) throws IOException {
+    public TestStore(Path directory, Sqlite database) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.store = database.apply(this);
     }
 
-    TestStore at(int version) {
+    public TestStore at(int version) {
         store.migrate(contextAt(version));
         return this;
     }
 
-    <T> T update(Store.Work<Connection, T> work) throws Exception {
+    public <T> T update(Store.Work<Connection, T> work) throws Exception {
         return store.update(contextAt(0), work);
     }
 
     /** A handler without a result. */
-    interface Action {
+    public interface Action {
         void run(Connection connection) throws Exception;
     }
 
-    void run(Action action) throws Exception {
+    public void run(Action action) throws Exception {
         update(connection -> {
             action.run(connection);
             return true;
@@ -64,17 +64,17 @@ final class TestStore implements MachineContext, AutoCloseable {
     }
 
     /** Runs statements as one command, and returns the rows of the last. */
-    String command(String... statements) throws Exception {
+    public String command(String... statements) throws Exception {
         return update(connection -> rows(connection, statements));
     }
 
-    String query(String sql) throws Exception {
+    public String query(String sql) throws Exception {
         try (ConcurrentQueryable.Read<String> read = store.beginRead(connection -> rows(connection, sql))) {
             return read.run();
         }
     }
 
-    static String rows(Connection connection, String... statements) throws SQLException {
+    public static String rows(Connection connection, String... statements) throws SQLException {
         Statement statement = connection.createStatement();
         List<String> rows = new ArrayList<>();
         for (String sql : statements) {

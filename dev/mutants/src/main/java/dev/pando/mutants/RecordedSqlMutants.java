@@ -13,37 +13,44 @@ final class RecordedSqlMutants {
                     "transaction-sql-with-is-a-read",
                     "A write that starts with WITH counts as a read.",
                     SQLITE.edit(
-                            "SqlClassifier",
+                            "internal/transactional/engine/SqlClassifier",
                             "SqlRules.mayWrite(tokens)",
                             "SqlRules.mayWrite(tokens) && !tokens.get(0).equals(\"WITH\")")),
             Mutant.of(
                     "transaction-sql-ddl-is-a-read",
                     "DDL is not recorded.",
-                    SQLITE.edit("SqlClassifier", "write(Kind.DEFINITION,", "write(Kind.REPORT,")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/SqlClassifier",
+                            "write(Kind.DEFINITION,",
+                            "write(Kind.REPORT,")),
             Mutant.of(
                     "transaction-sql-select-may-write",
                     "A SELECT changes the database without being recorded.",
-                    SQLITE.edit("Recorder", "requireNothingWritten();", "")),
+                    SQLITE.edit("internal/transactional/Recorder", "requireNothingWritten();", "")),
             Mutant.of(
                     "transaction-sql-script-continues-after-nul",
                     "A script runs statements that SQLite would not read.",
-                    SQLITE.edit("SqlClassifier", "end < 0 ? sql : sql.substring(0, end)", "sql")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/SqlClassifier",
+                            "end < 0 ? sql : sql.substring(0, end)",
+                            "sql")),
             Mutant.of(
                     "transaction-sql-failed-statement-keeps-rows",
                     "A caught OR FAIL keeps rows that are not recorded.",
-                    SQLITE.edit("Recorder", "!isConflict || mayKeepRows", "!isConflict")),
+                    SQLITE.edit("internal/transactional/Recorder", "!isConflict || mayKeepRows", "!isConflict")),
             Mutant.of(
                     "transaction-sql-rolled-back-write-is-recorded",
                     "Members apply a write that the handler rolled back.",
-                    SQLITE.edit("Recorder", "changes.truncate(savepoints.get(depth));", "")),
+                    SQLITE.edit("internal/transactional/Recorder", "changes.truncate(savepoints.get(depth));", "")),
             Mutant.of(
                     "transaction-sql-last-row-id-is-local",
                     "Each member uses its own last_insert_rowid().",
-                    SQLITE.edit("WriteEngine", "scratch.setLastRowId(lastRowId);", "")),
+                    SQLITE.edit("internal/transactional/engine/WriteEngine", "scratch.setLastRowId(lastRowId);", "")),
             Mutant.of(
                     "transaction-sql-counters-are-local",
                     "Each member uses its own changes().",
-                    SQLITE.edit("RecordedFunctions", "inputs.nextResult(local)", "local")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/RecordedFunctions", "inputs.nextResult(local)", "local")),
             Mutant.of(
                     "transaction-sql-seed-is-lost",
                     "Members generate other random values than the leader.",
@@ -67,100 +74,138 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-full-text-follows-batches",
                     "The rows of a full-text index depend on the batches.",
-                    SQLITE.edit("WriteEngine", "facts.hasVirtualTables() || !sql.isDml()", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/WriteEngine",
+                            "facts.hasVirtualTables() || !sql.isDml()",
+                            "false")),
             Mutant.of(
                     "transaction-sql-full-text-resets-the-row-id",
                     "FTS3 and FTS4 make each generated key 0.",
-                    SQLITE.edit("WriteEngine", "scratch.setLastRowId(ofWrite);", "")),
+                    SQLITE.edit("internal/transactional/engine/WriteEngine", "scratch.setLastRowId(ofWrite);", "")),
             Mutant.of(
                     "transaction-sql-full-text-option-stays-cached",
                     "The leader ranks with an option that was rolled back.",
-                    SQLITE.edit("SqlClassifier", "configTableOf(tokens).ifPresent(names::add);", "")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/SqlClassifier",
+                            "configTableOf(tokens).ifPresent(names::add);",
+                            "")),
             Mutant.of(
                     "transaction-sql-column-names-are-random",
                     "Each member gives a new table other column names.",
-                    SQLITE.edit("RowChecks", "verifyColumnNames();", "")),
+                    SQLITE.edit("internal/transactional/RowChecks", "verifyColumnNames();", "")),
             Mutant.of(
                     "transaction-sql-clock-is-local",
                     "Each member reads its own clock.",
-                    SQLITE.edit("RecordedFunctions", "Instant.ofEpochMilli(dateMs)", "Instant.now()")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/RecordedFunctions",
+                            "Instant.ofEpochMilli(dateMs)",
+                            "Instant.now()")),
             Mutant.of(
                     "transaction-sql-zone-is-local",
                     "Each member uses its own time zone.",
-                    SQLITE.edit("RecordedFunctions", "return record(name, arguments);", "")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/RecordedFunctions", "return record(name, arguments);", "")),
             Mutant.of(
                     "transaction-sql-index-reads-the-clock",
                     "An index may depend on the clock.",
-                    SQLITE.edit("RowChecks", "if (!functions.unstableCalls.isEmpty())", "if (false)")),
+                    SQLITE.edit(
+                            "internal/transactional/RowChecks",
+                            "if (!functions.unstableCalls.isEmpty())",
+                            "if (false)")),
             Mutant.of(
                     "transaction-sql-deferred-key-is-unchecked",
                     "A deferred violation reaches the log.",
-                    SQLITE.edit("Recorder", "facts.hasDeferredKeys() || isDeferring()", "isDeferring()")),
+                    SQLITE.edit(
+                            "internal/transactional/Recorder",
+                            "facts.hasDeferredKeys() || isDeferring()",
+                            "isDeferring()")),
             Mutant.of(
                     "transaction-sql-deferring-forgets-violations",
                     "Turning defer_foreign_keys off hides a violation.",
-                    SQLITE.edit("Recorder", "isOn || setting != Setting.DEFER_FOREIGN_KEYS", "true")),
+                    SQLITE.edit(
+                            "internal/transactional/Recorder",
+                            "isOn || setting != Setting.DEFER_FOREIGN_KEYS",
+                            "true")),
             Mutant.of(
                     "transaction-sql-deferred-check-commits",
                     "The check of deferred constraints commits the evaluation.",
-                    SQLITE.edit("Scratch", "reader.pin();", "reader.run(\"BEGIN\");")),
+                    SQLITE.edit("internal/transactional/engine/Scratch", "reader.pin();", "reader.run(\"BEGIN\");")),
             Mutant.of(
                     "transaction-sql-setting-outlives-its-handler",
                     "A pragma also applies to the next handler.",
-                    SQLITE.edit("EvaluationBatch", "engine.useSettings(0);", "")),
+                    SQLITE.edit("internal/transactional/EvaluationTransaction", "engine.useSettings(0);", "")),
             Mutant.of(
                     "transaction-sql-setting-is-not-replayed",
                     "Members ignore the handler's pragmas.",
-                    SQLITE.edit("WriteEngine", "useSettings(write.settings());", "")),
+                    SQLITE.edit("internal/transactional/engine/WriteEngine", "useSettings(write.settings());", "")),
             Mutant.of(
                     "transaction-sql-batch-is-not-restored",
                     "After OR ROLLBACK, handlers miss the batch's earlier changes.",
-                    SQLITE.edit("EvaluationBatch", "engine.replay(earlier.changes, earlier.dateMs)", "{}")),
+                    SQLITE.edit(
+                            "internal/transactional/EvaluationTransaction",
+                            "engine.replay(earlier.changes, earlier.dateMs)",
+                            "{}")),
             Mutant.of(
                     "transaction-sql-or-rollback-keeps-the-transaction",
                     "OR ROLLBACK undoes only its statement.",
-                    SQLITE.edit("Recorder", "rollBack.run();", "")),
+                    SQLITE.edit("internal/transactional/Recorder", "rollBack.run();", "")),
             Mutant.of(
                     "transaction-sql-rebuild-cascades",
                     "Members apply a migration with foreign keys on.",
                     SQLITE.edit(
-                            "RecordedDatabase", "new ChangesReader(changes).hasForeignKeys()", "enforcesForeignKeys")),
+                            "internal/transactional/RecordedDatabase",
+                            "new ChangesReader(changes).hasForeignKeys()",
+                            "enforcesForeignKeys")),
             Mutant.of(
                     "transaction-sql-keys-switch-within-a-batch",
                     "A member ignores a change of foreign keys within its batch.",
-                    SQLITE.edit("RecordedDatabase", "commitApplied(); // SQLite", "// SQLite")),
+                    SQLITE.edit("internal/transactional/RecordedDatabase", "commitApplied(); // SQLite", "// SQLite")),
             Mutant.of(
                     "transaction-sql-statistics-stay-cached",
                     "A running member plans with statistics that were deleted.",
-                    SQLITE.edit("SchemaCache", "link.set(\"writable_schema = RESET\");", "")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/SchemaCache", "link.set(\"writable_schema = RESET\");", "")),
             Mutant.of(
                     "transaction-sql-shadow-table-stays-cached",
                     "A running member ignores a write to a full-text index's tables.",
-                    SQLITE.edit("SchemaFacts", "name.startsWith(table) &&", "false &&")),
+                    SQLITE.edit("internal/transactional/engine/SchemaFacts", "name.startsWith(table) &&", "false &&")),
             Mutant.of(
                     "transaction-sql-plan-stays-cached",
                     "A member reuses a plan that was made for another date.",
-                    SQLITE.edit("WriteEngine", "facts.hasStatistics() ?", "false ?")),
+                    SQLITE.edit("internal/transactional/engine/WriteEngine", "facts.hasStatistics() ?", "false ?")),
             Mutant.of(
                     "transaction-sql-statistics-cover-records",
                     "ANALYZE stores statistics that depend on the batches.",
-                    SQLITE.edit("WriteEngine", "sql.kind() == ParsedSql.Kind.ANALYZE", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/WriteEngine",
+                            "sql.kind() == ParsedSql.Kind.ANALYZE",
+                            "false")),
             Mutant.of(
                     "transaction-sql-temporary-table-survives",
                     "A temporary table outlives its handler.",
-                    SQLITE.edit("Recorder", "engine.schema.facts().hasTemporaryObjects()", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/Recorder", "engine.schema.facts().hasTemporaryObjects()", "false")),
             Mutant.of(
                     "transaction-sql-highest-row-id-is-accepted",
                     "A table can make SQLite choose random row ids.",
-                    SQLITE.edit("RowChecks", "table.getValue().getMax() == Long.MAX_VALUE", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/RowChecks",
+                            "table.getValue().getMax() == Long.MAX_VALUE",
+                            "false")),
             Mutant.of(
                     "transaction-sql-records-are-writable",
                     "A handler can write to Pando's tables.",
-                    SQLITE.edit("SqlClassifier", "SqlRules.LOCAL_TABLES.contains(name)", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/SqlClassifier",
+                            "SqlRules.LOCAL_TABLES.contains(name)",
+                            "false")),
             Mutant.of(
                     "transaction-sql-row-count-is-not-compared",
                     "A member whose rows differ keeps applying.",
-                    SQLITE.edit("WriteEngine", "changedRows != write.changedRows()", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/WriteEngine",
+                            "changedRows != write.changedRows()",
+                            "false")),
             Mutant.of(
                     "transaction-sql-close-keeps-the-transaction",
                     "Closing a connection rolls nothing back.",
@@ -176,7 +221,10 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-open-transaction-commits",
                     "Writes take effect without their commit.",
-                    SQLITE.edit("EvaluationBatch", "connections.hasUndecidedWrites()", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/EvaluationTransaction",
+                            "connections.hasUndecidedWrites()",
+                            "false")),
             Mutant.of(
                     "transaction-sql-driver-escapes",
                     "A handler can cast metadata to the driver's statement.",
@@ -206,11 +254,14 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-inspection-may-write",
                     "The function for the next deadline can write.",
-                    SQLITE.edit("Recorder", "if (isReadOnly)", "if (false)")),
+                    SQLITE.edit("internal/transactional/Recorder", "if (isReadOnly)", "if (false)")),
             Mutant.of(
                     "transaction-sql-failed-handler-keeps-rows",
                     "Later handlers see the rows of one that threw.",
-                    SQLITE.edit("EvaluationBatch", "engine.control(\"ROLLBACK TO pando_handler\");", "")),
+                    SQLITE.edit(
+                            "internal/transactional/EvaluationTransaction",
+                            "engine.control(\"ROLLBACK TO pando_handler\");",
+                            "")),
             Mutant.of(
                     "transaction-sql-caught-error-is-forgotten",
                     "A handler continues after a write has ended halfway.",
@@ -218,24 +269,24 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-statement-ignores-cancellation",
                     "A running statement outlasts the timeout.",
-                    SQLITE.edit("EvaluationBatch", "recorder.shouldInterrupt()", "false")),
+                    SQLITE.edit("internal/transactional/EvaluationTransaction", "recorder.shouldInterrupt()", "false")),
             Mutant.of(
                     "transaction-sql-full-disk-halts",
                     "A full disk during an evaluation halts the leader.",
-                    SQLITE.edit("Links", "Fault.isIoError(cause)", "true")),
+                    SQLITE.edit("internal/connection/Links", "Fault.isIoError(cause)", "true")),
             Mutant.of(
                     "transaction-sql-corruption-is-ignored",
                     "The results of a batch count although the store has failed.",
-                    SQLITE.edit("RecordedDatabase", "link.links.requireIntact();", "")),
+                    SQLITE.edit("internal/transactional/RecordedDatabase", "link.links.requireIntact();", "")),
             Mutant.of(
                     "transaction-sql-import-renumbers-rows",
                     "An import changes row ids.",
                     SQLITE.edit(
-                            "ImportedFile",
+                            "internal/transactional/ImportedFile",
                             "source.set(\"auto_vacuum = FULL\");",
                             "source.set(\"auto_vacuum = FULL\"); source.run(\"VACUUM\");")),
             Mutant.of(
                     "transaction-sql-file-never-shrinks",
                     "Freed pages stay in the file.",
-                    SQLITE.edit("RecordedDatabase", "checkpoints.shrinkFile();", "")));
+                    SQLITE.edit("internal/transactional/RecordedDatabase", "checkpoints.shrinkFile();", "")));
 }

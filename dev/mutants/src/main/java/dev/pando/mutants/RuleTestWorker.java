@@ -56,7 +56,8 @@ final class RuleTestWorker {
                             .replace(java.io.File.separatorChar, '.'))
                     .filter(name -> prefixes.stream().anyMatch(name::startsWith) && !name.endsWith(".ArchitectureTest"))
                     .filter(name -> !name.startsWith("dev.pando.http.console."))
-                    .filter(name -> !name.matches("dev\\.pando\\.sqlite\\.(libraries\\..*|LibrariesTest|CommandsTest)"))
+                    .filter(name ->
+                            !name.matches("dev\\.pando\\.sqlite\\.internal\\.onstore\\.(LibrariesTest|CommandsTest)"))
                     .sorted(Comparator.comparing(RuleTestWorker::rank).thenComparing(name -> name))
                     .toList();
         } catch (IOException e) {

@@ -1,0 +1,172 @@
+package dev.pando.sqlite.internal.connection;
+
+import dev.pando.sqlite.internal.jdbc.TrackingConnection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.ProgressHandler;
+import org.sqlite.SQLiteCommitListener;
+
+/** A connection with the prepared statements of the store's own SQL. One thread uses it at a time. */
+public final class Link implements AutoCloseable {
+    /** The size of the write-ahead log at which commands wait for the running queries. */
+    public static final long LOG_LIMIT_BYTES = 64 << 20;
+
+    /** A prefix that keeps the driver from querying the generated key after SQL that starts like an insert. */
+    private static final String WITHOUT_GENERATED_KEYS = "/**/";
+
+    public final TrackingConnection connection;
+    public final Links links;
+
+    private final Map<String, PreparedStatement> prepared = new HashMap<>();
+
+    public interface Row<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    private record Listener(Runnable committed, Runnable rolledBack) implements SQLiteCommitListener {
+        @Override
+        public void onCommit() {
+            committed.run();
+        }
+
+        @Override
+        public void onRollback() {
+            rolledBack.run();
+        }
+    }
+
+    Link(TrackingConnection connection, Links links) {
+        this.connection = connection;
+        this.links = links;
+    }
+
+    /** Runs a statement, and ignores any rows. */
+    public void run(String sql, Object... arguments) {
+        try {
+            execute(sql, arguments);
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+
+    /** Like {@link #run}, for a statement that may fail because of the application. */
+    public void execute(String sql, Object... arguments) throws SQLException {
+        try {
+            PreparedStatement statement = prepare(sql, arguments);
+            boolean hasRows = statement.execute();
+            if (hasRows) {
+                statement.getResultSet().close();
+            }
+        } catch (SQLException e) {
+            discard(sql);
+            throw e;
+        }
+    }
+
+    public <T> List<T> query(String sql, Row<T> row, @Nullable Object... arguments) {
+        List<T> values = new ArrayList<>();
+        try (ResultSet rows = prepare(sql, arguments).executeQuery()) {
+            while (rows.next()) {
+                values.add(row.read(rows));
+            }
+            return values;
+        } catch (SQLException e) {
+            discard(sql);
+            throw links.failure(e);
+        }
+    }
+
+    public long count(String sql) {
+        return query(sql, row -> row.getLong(1)).get(0);
+    }
+
+    /** Changes a setting. Some take effect when they are prepared, so the statement is not kept. */
+    public void set(String setting) {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA " + setting);
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+
+    /** Begins a transaction that keeps seeing the current state. SQLite fixes that state at the first read. */
+    public void pin() {
+        run("BEGIN");
+        run("SELECT 1 FROM sqlite_schema LIMIT 1");
+    }
+
+    /** Tunes the one connection that changes a database. It never syncs, because the Raft log holds all changes. */
+    public void configureAsWriter() {
+        set("synchronous = OFF");
+        set("journal_mode = WAL");
+        set("journal_size_limit = " + LOG_LIMIT_BYTES / 2);
+        set("cache_size = -16384");
+        set("cell_size_check = ON");
+    }
+
+    /** Makes SQLite check a condition every few steps of a statement, and interrupt the statement if it holds. */
+    public void interruptWhen(int stepsPerCheck, BooleanSupplier condition) throws SQLException {
+        ProgressHandler.setHandler(connection, stepsPerCheck, new ProgressHandler() {
+            @Override
+            protected int progress() {
+                return condition.getAsBoolean() ? 1 : 0;
+            }
+        });
+    }
+
+    public void onCommit(Runnable action) {
+        connection.addCommitListener(new Listener(action, () -> {}));
+    }
+
+    /** Runs an action after each rollback of a whole transaction, including those that SQLite starts by itself. */
+    public void onRollback(Runnable action) {
+        connection.addCommitListener(new Listener(() -> {}, action));
+    }
+
+    private PreparedStatement prepare(String sql, @Nullable Object[] arguments) throws SQLException {
+        PreparedStatement statement = prepared.get(sql);
+        if (statement == null) {
+            statement = connection.prepareStatement(WITHOUT_GENERATED_KEYS + sql);
+            prepared.put(sql, statement);
+        }
+        for (int i = 0; i < arguments.length; i++) {
+            statement.setObject(i + 1, arguments[i]);
+        }
+        return statement;
+    }
+
+    /** The driver finalizes a statement after most failures. */
+    private void discard(String sql) {
+        PreparedStatement failed = prepared.remove(sql);
+        if (failed != null) {
+            closeQuietly(failed);
+        }
+    }
+
+    /** Closes a statement, a result set or a connection. */
+    public static void closeQuietly(AutoCloseable resource) {
+        try {
+            resource.close();
+        } catch (Exception e) {
+            // SQLite repeats the statement's last error, which its caller has already received.
+        }
+    }
+
+    @Override
+    public void close() {
+        links.closed(this);
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+}

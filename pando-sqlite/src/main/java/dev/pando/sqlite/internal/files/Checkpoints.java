@@ -1,0 +1,180 @@
+package dev.pando.sqlite.internal.files;
+
+import dev.pando.sqlite.internal.connection.Link;
+import dev.pando.sqlite.internal.connection.Links;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
+
+/**
+ * Copies the database for Pando's checkpoints, and bounds SQLite's write-ahead log, which grows while an older state is
+ * being read. Runs on the state machine thread, except for the copying.
+ */
+public final class Checkpoints {
+    public static final int BATCHES_PER_LOG_CHECK = 16;
+
+    /** How long commands wait for the running queries. It is below the time after which a state machine is stuck. */
+    public static final int READER_WAIT_MS = 2_000;
+
+    private static final int PAGES_PER_SYNC = 1_024;
+    private static final int PAGES_WORTH_SHRINKING = 64;
+
+    private final Links links;
+    private final Path file;
+    private final Link writer;
+
+    private volatile boolean isCopying;
+
+    /** Whether the writer's automatic WAL checkpoints are off, because the copying task runs one when it ends. */
+    private boolean isAutoCheckpointOff;
+
+    private long batches;
+
+    /** The size of the log at which commands next wait for the running queries. */
+    private long waitAtBytes = Link.LOG_LIMIT_BYTES;
+
+    /** The largest size of the database since its file was last shrunk. */
+    private long peakPages;
+
+    /** Whether a commit has freed pages since {@link #shrinkFile} last had nothing left to do. */
+    private boolean hasFreedPages;
+
+    public Checkpoints(Links links, Path file, Link writer) {
+        this.links = links;
+        this.file = file;
+        this.writer = writer;
+        writer.set("busy_timeout = " + READER_WAIT_MS);
+        peakPages = writer.count("PRAGMA page_count");
+    }
+
+    /** Pins the state, and returns the task that copies it. */
+    public Callable<Set<Path>> begin(Path target) {
+        Link source = links.openForReading(file);
+        try {
+            source.pin();
+        } catch (RuntimeException e) {
+            source.close();
+            throw e;
+        }
+        writer.set("wal_autocheckpoint = 0"); // until the task has moved the log
+        isAutoCheckpointOff = true;
+        isCopying = true;
+        return () -> {
+            try (source) {
+                copy(source, target);
+                catchUp(source);
+            } finally {
+                isCopying = false;
+            }
+            try (Link copy = links.openCopy(target)) {
+                StructureCheck.verify(copy);
+            }
+            return Set.of();
+        };
+    }
+
+    /** Copies page by page. {@code VACUUM INTO} may renumber the rows of a table that has no integer primary key. */
+    private void copy(Link source, Path target) throws IOException {
+        long bytes = source.count("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size");
+        List<IOException> failures = new ArrayList<>();
+        try (RandomAccessFile written = new RandomAccessFile(target.toFile(), "rw")) {
+            DB.ProgressObserver syncing = (remaining, total) -> sync(written, failures);
+            int code = source.connection.getDatabase().backup("main", target.toString(), syncing, 0, 0, PAGES_PER_SYNC);
+            if (code != Codes.SQLITE_OK) {
+                throw DB.newSQLException(code, "the copy to " + target + " failed");
+            }
+            if (!failures.isEmpty()) {
+                throw failures.get(0);
+            }
+            if (written.length() != bytes) { // an empty file would pass for a valid database
+                throw new IOException(
+                        "SQLite has copied " + written.length() + " of " + bytes + " bytes to " + target + ".");
+            }
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+    }
+
+    /** One fsync of the whole copy would delay those of the Raft log. The driver's callback must not throw. */
+    private static void sync(RandomAccessFile written, List<IOException> failures) {
+        try {
+            written.getFD().sync();
+        } catch (IOException e) {
+            failures.add(e);
+        }
+    }
+
+    /** Moves the log that has grown during the copy into the database, so that no command has to. */
+    private void catchUp(Link source) {
+        try (Link mover = links.openForWriting(file)) {
+            mover.set("synchronous = OFF");
+            source.close();
+            mover.set("wal_checkpoint(PASSIVE)");
+        }
+    }
+
+    /**
+     * SQLite reuses its log only at a moment without readers, which overlapping queries never leave. No query begins
+     * while this method waits for that moment. If a query outlasts the wait, the next one comes at twice the size.
+     */
+    public void limitWriteAheadLog() {
+        batches++;
+        if (isCopying) {
+            return;
+        }
+        if (isAutoCheckpointOff) {
+            writer.set("wal_autocheckpoint = 1000"); // SQLite's default
+            isAutoCheckpointOff = false;
+        }
+        if (batches % BATCHES_PER_LOG_CHECK != 0) {
+            return;
+        }
+        long bytes = logBytes();
+        if (bytes < Link.LOG_LIMIT_BYTES) {
+            waitAtBytes = Link.LOG_LIMIT_BYTES;
+        } else if (bytes >= waitAtBytes) {
+            writer.set("main.wal_checkpoint(TRUNCATE)");
+            waitAtBytes = Math.max(Link.LOG_LIMIT_BYTES, 2 * logBytes());
+        }
+    }
+
+    /** Notes whether a commit will free pages. That is much cheaper than counting the pages after each commit. */
+    public void beforeCommit() {
+        if (writer.count("PRAGMA freelist_count") > 0) {
+            hasFreedPages = true;
+            peakPages = Math.max(peakPages, writer.count("PRAGMA page_count"));
+        }
+    }
+
+    /**
+     * Returns the pages that {@code auto_vacuum} has freed to the file system, which SQLite does only when it moves its
+     * log. If a query is in the way, the next call tries again.
+     */
+    public void shrinkFile() {
+        if (!hasFreedPages || isCopying) {
+            return;
+        }
+        long pages = writer.count("PRAGMA page_count");
+        if (peakPages - pages < PAGES_WORTH_SHRINKING) {
+            hasFreedPages = false;
+            return;
+        }
+        writer.set("busy_timeout = 0");
+        boolean isBlocked = writer.count("PRAGMA main.wal_checkpoint(TRUNCATE)") != 0;
+        writer.set("busy_timeout = " + READER_WAIT_MS);
+        if (!isBlocked) {
+            peakPages = pages;
+        }
+    }
+
+    private long logBytes() {
+        return Path.of(file + "-wal").toFile().length();
+    }
+}

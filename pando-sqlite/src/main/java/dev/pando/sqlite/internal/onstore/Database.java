@@ -1,0 +1,42 @@
+package dev.pando.sqlite.internal.onstore;
+
+import dev.pando.MachineContext;
+import dev.pando.sqlite.internal.connection.Links;
+import dev.pando.sqlite.internal.files.Checkpoints;
+import dev.pando.sqlite.internal.files.RecordTable;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
+import dev.pando.sqlite.internal.query.Readers;
+import java.nio.file.Path;
+import java.util.NavigableMap;
+
+/** The parts that work on one database file of an {@code onStore} service. Used on the state machine thread. */
+final class Database implements AutoCloseable {
+    final Writer writer;
+    final Readers readers;
+    final RecordTable records;
+    final Migrations migrations;
+    final Checkpoints checkpoints;
+
+    private final Links links;
+
+    Database(MachineContext context, String name, NavigableMap<Integer, Migrations.Step> steps) {
+        Path file = context.directory().resolve(name);
+        links = new Links(context);
+        context.closeIfFactoryFails(links);
+        writer = new Writer(links, file);
+        migrations = new Migrations(writer, steps);
+        records = new RecordTable(writer.link, () -> writer.link.run("BEGIN"));
+        readers = new Readers(links, file, writer.link, Database::asChecked);
+        checkpoints = new Checkpoints(links, file, writer.link);
+    }
+
+    /** A {@link Session} has already checked the SQL, and needs no classification. */
+    private static ParsedSql asChecked(String sql) {
+        return ParsedSql.of(ParsedSql.Kind.SELECT, sql, "");
+    }
+
+    @Override
+    public void close() {
+        links.close();
+    }
+}

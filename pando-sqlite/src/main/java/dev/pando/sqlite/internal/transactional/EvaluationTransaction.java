@@ -1,0 +1,142 @@
+package dev.pando.sqlite.internal.transactional;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.internal.service.AbandonableRun;
+import dev.pando.service.store.Attempt;
+import dev.pando.service.store.EffectStore;
+import dev.pando.sqlite.internal.jdbc.Connections;
+import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates handlers in one transaction that never commits. If a handler's failure ends that transaction, the next
+ * handler first replays the recorded changes of the earlier ones. Runs on the leader's state machine thread.
+ */
+final class EvaluationTransaction {
+    private static final int STEPS_PER_LIMIT_CHECK = 1_000;
+
+    private final WriteEngine engine;
+    private final RowChecks rowChecks;
+    private final List<Evaluated> evaluated = new ArrayList<>();
+
+    private boolean isOpen;
+
+    /** Whether the transaction holds exactly the {@link #evaluated} changes. False while a handler runs. */
+    private boolean isIntact;
+
+    /** Null between handlers. */
+    private @Nullable Recorder recorder;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Evaluated(byte[] changes, long dateMs) {}
+
+    private interface Work<T> {
+        T run(Recorder recorder, Connections connections) throws Exception;
+    }
+
+    EvaluationTransaction(WriteEngine engine) {
+        this.engine = engine;
+        this.rowChecks = new RowChecks(engine.link, engine.functions);
+        try {
+            engine.link.interruptWhen(STEPS_PER_LIMIT_CHECK, () -> recorder != null && recorder.shouldInterrupt());
+        } catch (SQLException e) {
+            throw engine.link.links.failure(e);
+        }
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
+        byte[] changes = run(
+                attempt,
+                /* isReadOnly= */ false,
+                (recording, connections) -> {
+                    HandlerScope.run(connections, connection -> {
+                        handler.run(connection);
+                        return true;
+                    });
+                    if (connections.hasUndecidedWrites()) {
+                        throw new CommandRejectedException(
+                                "The handler returned with uncommitted writes in a transaction that"
+                                        + " it began, so nothing was changed. Commit or roll back that transaction.");
+                    }
+                    return recording.finish();
+                });
+        evaluated.add(new Evaluated(changes, attempt.dateMs()));
+        isIntact = true;
+        return changes;
+    }
+
+    <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
+        T result =
+                run(attempt, /* isReadOnly= */ true, (recording, connections) -> HandlerScope.run(connections, lookup));
+        isIntact = true;
+        attempt.checkLimits(0);
+        return result;
+    }
+
+    private <T> T run(Attempt attempt, boolean isReadOnly, Work<T> work) throws Exception {
+        engine.link.links.requireIntact();
+        beginHandler();
+        Recorder recording = new Recorder(engine, rowChecks, attempt, isReadOnly, this::beginHandler);
+        Connections connections = new Connections(recording, engine.pool);
+        T result;
+        recorder = recording;
+        try {
+            result =
+                    AbandonableRun.current().withCleanup(() -> work.run(recording, connections), () -> recorder = null);
+        } catch (Exception e) {
+            if (!connections.hasFailed() && engine.isInTransaction()) {
+                undoHandler();
+            }
+            throw e;
+        }
+        endHandler();
+        return result;
+    }
+
+    private void beginHandler() {
+        if (!isOpen) {
+            engine.scratch.lock();
+            isOpen = true;
+            engine.link.connection.addUpdateListener(rowChecks);
+            engine.begin();
+        } else if (!isIntact || !engine.isInTransaction()) {
+            isIntact = false;
+            engine.rollBack();
+            engine.begin();
+            evaluated.forEach(earlier -> engine.replay(earlier.changes, earlier.dateMs));
+        }
+        isIntact = false;
+        engine.control("SAVEPOINT pando_handler");
+    }
+
+    private void undoHandler() {
+        engine.control("ROLLBACK TO pando_handler");
+        engine.schema.undone();
+        endHandler();
+        isIntact = true;
+    }
+
+    private void endHandler() {
+        engine.control("RELEASE pando_handler");
+        engine.useSettings(0);
+    }
+
+    void rollBack() {
+        if (isOpen) {
+            isIntact = false;
+            evaluated.clear();
+            engine.rollBack();
+            engine.link.connection.removeUpdateListener(rowChecks);
+            engine.scratch.unlock();
+            isOpen = false;
+        }
+    }
+}

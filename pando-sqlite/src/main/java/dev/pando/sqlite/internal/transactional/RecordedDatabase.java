@@ -1,0 +1,171 @@
+package dev.pando.sqlite.internal.transactional;
+
+import dev.pando.ConcurrentQueryable;
+import dev.pando.MachineContext;
+import dev.pando.service.store.Attempt;
+import dev.pando.service.store.Browse;
+import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.Records;
+import dev.pando.service.store.RowPage;
+import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.connection.Link;
+import dev.pando.sqlite.internal.connection.Links;
+import dev.pando.sqlite.internal.files.Checkpoints;
+import dev.pando.sqlite.internal.files.DatabaseFiles;
+import dev.pando.sqlite.internal.files.RecordTable;
+import dev.pando.sqlite.internal.query.Readers;
+import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
+import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/**
+ * One database file of a transactional service, with the operations of an {@link EffectStore} apart from migrations.
+ * Runs on the state machine thread.
+ *
+ * <p>The driver exposes neither change sets nor pages, so the changes are statements. On the leader, an {@link
+ * EvaluationTransaction} gives each handler a {@link Recorder}. On every member, the {@link WriteEngine} replays what was
+ * recorded.
+ */
+final class RecordedDatabase implements AutoCloseable {
+    /** The writing connection. What runs directly on it is neither checked nor recorded. */
+    final Link link;
+
+    /** Whether this release evaluates commands with foreign keys on. Applied changes bring their own setting. */
+    final boolean enforcesForeignKeys;
+
+    /** Separate from the writer's, so that an I/O error in a query or a checkpoint fails only that. */
+    private final Links readerLinks;
+
+    private final WriteEngine engine;
+    private final EvaluationTransaction batch;
+    private final Records records;
+    private final Readers readers;
+    private final Checkpoints checkpoints;
+
+    RecordedDatabase(MachineContext context, String fileName, boolean enforcesForeignKeys) {
+        this.enforcesForeignKeys = enforcesForeignKeys;
+        Path file = context.directory().resolve(fileName);
+        Links writerLinks = new Links(context);
+        context.closeIfFactoryFails(writerLinks);
+        ImportedFile.prepare(writerLinks, file);
+        engine = new WriteEngine(writerLinks, file);
+        link = engine.link;
+        batch = new EvaluationTransaction(engine);
+        readerLinks = new Links(context);
+        readers = new Readers(readerLinks, file, link, SqlClassifier::classify);
+        checkpoints = new Checkpoints(readerLinks, file, link);
+        records = new RecordTable(link, this::beginApplying);
+    }
+
+    byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
+        commitApplied();
+        useForeignKeys(enforcesForeignKeys);
+        return batch.evaluate(attempt, handler);
+    }
+
+    <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
+        commitApplied();
+        useForeignKeys(enforcesForeignKeys);
+        boolean isAlone = !batch.isOpen();
+        try {
+            return batch.inspect(attempt, lookup);
+        } finally {
+            if (isAlone) {
+                batch.rollBack();
+            }
+        }
+    }
+
+    /** Evaluates work with foreign keys off, and rolls it back. */
+    byte[] evaluateAlone(Attempt attempt, EffectStore.Update<Connection> work) throws Exception {
+        requireNoEvaluation();
+        commitApplied();
+        useForeignKeys(false);
+        try {
+            return batch.evaluate(attempt, work);
+        } finally {
+            batch.rollBack();
+        }
+    }
+
+    void rollBack() {
+        link.links.requireIntact();
+        batch.rollBack();
+    }
+
+    void apply(byte[] changes, long dateMs) {
+        useForeignKeys(new ChangesReader(changes).hasForeignKeys());
+        beginApplying();
+        engine.replay(changes, dateMs);
+    }
+
+    /** Applies and commits the changes of a migration, which may be empty. */
+    void applyAlone(byte[] changes, long dateMs) {
+        apply(changes, dateMs);
+        commitApplied();
+    }
+
+    private void useForeignKeys(boolean isOn) {
+        if (engine.hasForeignKeys() != isOn) {
+            requireNoEvaluation();
+            commitApplied(); // SQLite ignores the setting inside a transaction
+            engine.useForeignKeys(isOn);
+        }
+    }
+
+    Records records() {
+        return records;
+    }
+
+    void endBatch() {
+        requireNoEvaluation();
+        commitApplied();
+        readers.endVersion();
+        checkpoints.limitWriteAheadLog();
+        checkpoints.shrinkFile();
+    }
+
+    private void beginApplying() {
+        requireNoEvaluation();
+        if (!engine.isInTransaction()) {
+            engine.begin();
+        }
+    }
+
+    private void commitApplied() {
+        if (!batch.isOpen() && engine.isInTransaction()) {
+            checkpoints.beforeCommit();
+            engine.commit();
+        }
+    }
+
+    private void requireNoEvaluation() {
+        if (batch.isOpen()) {
+            throw new IllegalStateException("The evaluated changes were not rolled back.");
+        }
+    }
+
+    <T> ConcurrentQueryable.Read<T> beginRead(EffectStore.Lookup<Connection, T> query) {
+        return readers.begin(reader -> QueryBackend.run(reader, query));
+    }
+
+    ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
+        return readers.beginBrowse(request);
+    }
+
+    Callable<Set<Path>> checkpoint(Path empty) {
+        return checkpoints.begin(empty.resolve(DatabaseFiles.DATA));
+    }
+
+    @Override
+    public void close() {
+        try {
+            readerLinks.close();
+        } finally {
+            link.links.close();
+        }
+    }
+}

@@ -1,0 +1,282 @@
+package dev.pando.sqlite.internal.transactional;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.service.store.Attempt;
+import dev.pando.sqlite.internal.changes.Changes;
+import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.changes.Inputs;
+import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.changes.Write;
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
+import dev.pando.sqlite.internal.sql.SqlRules;
+import dev.pando.sqlite.internal.transactional.engine.SchemaFacts;
+import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+
+/**
+ * Runs the statements of one handler on the leader, and records its writes. Between calls, the database always equals
+ * the state before the handler plus the recorded writes: a write that fails or is rolled back is removed from both the
+ * database and the recording. Runs on the state machine thread.
+ */
+final class Recorder extends QueryBackend {
+    /** The errors after which SQLite undoes a statement itself, unless the conflict resolution is {@code FAIL}. */
+    private static final Set<SQLiteErrorCode> CONFLICTS = Set.of(
+            SQLiteErrorCode.SQLITE_CONSTRAINT_UNIQUE, SQLiteErrorCode.SQLITE_CONSTRAINT_PRIMARYKEY,
+            SQLiteErrorCode.SQLITE_CONSTRAINT_NOTNULL, SQLiteErrorCode.SQLITE_CONSTRAINT_CHECK);
+
+    private final WriteEngine engine;
+    private final RowChecks rowChecks;
+    private final Attempt attempt;
+    private final boolean isReadOnly;
+
+    /** Begins a new transaction with the state before this handler. */
+    private final Runnable restart;
+
+    private final Changes changes;
+    private final Inputs ofReads;
+
+    /** The size of the changes in bytes at each savepoint, by depth. */
+    private final List<Integer> savepoints = new ArrayList<>();
+
+    /** The inputs of the handler's running statement; null while none runs. */
+    private @Nullable Inputs running;
+
+    private long changedRows;
+
+    /** Whether a write may have violated a deferred constraint. */
+    private boolean mayHaveDeferred;
+
+    Recorder(WriteEngine engine, RowChecks rowChecks, Attempt attempt, boolean isReadOnly, Runnable restart) {
+        super(engine.link);
+        this.engine = engine;
+        this.rowChecks = rowChecks;
+        this.attempt = attempt;
+        this.isReadOnly = isReadOnly;
+        this.restart = restart;
+        this.changes = new Changes(engine.hasForeignKeys());
+        this.ofReads = new Inputs(attempt::random);
+    }
+
+    /** Returns whether SQLite should interrupt what it is running. The store's own statements always finish. */
+    boolean shouldInterrupt() {
+        if (running == null) {
+            return false;
+        }
+        try {
+            attempt.checkLimits(changes.size() + running.minimumBytes());
+            return attempt.isCancelled();
+        } catch (CommandRejectedException e) {
+            return true; // the next check throws again, outside SQLite
+        }
+    }
+
+    @Override
+    public void checkLimits() {
+        attempt.checkLimits(changes.size());
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    @Override
+    public <T> T read(Backend.Call<T> call) throws SQLException {
+        engine.functions.useForRead(attempt.dateMs(), ofReads);
+        engine.counters.startStatement(changedRows);
+        running = ofReads;
+        try {
+            return super.read(call);
+        } finally {
+            running = null;
+            requireNothingWritten();
+        }
+    }
+
+    private void requireNothingWritten() {
+        if (engine.counters.totalSinceStart() != 0) {
+            throw new CommandRejectedException("A SELECT has changed the database, as optimize() does. Use a statement"
+                    + " that writes, such as INSERT INTO t(t) VALUES ('optimize').");
+        }
+    }
+
+    @Override
+    public Backend.Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack)
+            throws SQLException {
+        if (isReadOnly) {
+            return super.write(statement, values, rollBack);
+        }
+        SchemaFacts facts = engine.schema.facts();
+        if (engine.hasForeignKeys()) {
+            mayHaveDeferred |= facts.hasDeferredKeys() || isDeferring();
+        }
+        engine.control("SAVEPOINT pando_statement");
+        Backend.Result result;
+        try {
+            result = runAndRecord(statement, values, facts);
+        } catch (SQLException e) {
+            requireCatchable(e);
+            if (statement.parsed.isDml()) {
+                changedRows = 0;
+            }
+            if (engine.isInTransaction()) {
+                undoStatement(e, statement.parsed, facts);
+            } else {
+                restore();
+                rollBack.run();
+            }
+            throw e;
+        }
+        engine.control("RELEASE pando_statement");
+        checkLimits();
+        return result;
+    }
+
+    private Backend.Result runAndRecord(Compiled statement, List<@Nullable Object> values, SchemaFacts facts)
+            throws SQLException {
+        ParsedSql sql = statement.parsed;
+        boolean readsLastRowId = facts.readsLastRowId() || sql.names().contains("LAST_INSERT_ROWID");
+        Long lastRowId = readsLastRowId ? Long.valueOf(lastRowId()) : null;
+        Inputs inputs = new Inputs(attempt::random);
+        engine.functions.use(attempt.dateMs(), inputs);
+        engine.counters.startStatement(changedRows);
+        rowChecks.startStatement();
+        WriteEngine.Outcome outcome;
+        running = inputs;
+        try {
+            outcome = engine.run(statement, values, /* keepsRows= */ true);
+            rowChecks.verify(sql, engine.schema);
+        } finally {
+            running = null;
+        }
+        changes.add(new Write(sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows()));
+        if (sql.isDml()) {
+            changedRows = outcome.changedRows();
+        }
+        return new Backend.Result(outcome.rows(), engine.counters.totalSinceStart());
+    }
+
+    /**
+     * Undoes a failed statement, unless SQLite has certainly done so. A needless rollback after DDL would also end the
+     * handler's open results.
+     */
+    private void undoStatement(SQLException error, ParsedSql sql, SchemaFacts facts) {
+        boolean isConflict = error instanceof SQLiteException sqlite && CONFLICTS.contains(sqlite.getResultCode());
+        boolean mayKeepRows = facts.hasOrFail() || sql.names().contains("FAIL") || facts.hasVirtualTables();
+        if (!isConflict || mayKeepRows || !sql.isDml()) {
+            engine.control("ROLLBACK TO pando_statement");
+            engine.schema.undone();
+        }
+        engine.control("RELEASE pando_statement");
+    }
+
+    /** Rebuilds the state before the failed statement, after {@code ON CONFLICT ROLLBACK} has undone the batch. */
+    private void restore() {
+        int settings = engine.settings();
+        long lastRowId = lastRowId();
+        restart.run();
+        ChangesReader recorded = new ChangesReader(changes.toBytes());
+        for (int depth = 0; depth < savepoints.size(); depth++) {
+            engine.replay(recorded, savepoints.get(depth), attempt.dateMs());
+            engine.control("SAVEPOINT pando_" + depth);
+        }
+        engine.replay(recorded, changes.size(), attempt.dateMs());
+        engine.useSettings(settings);
+        engine.scratch.setLastRowId(lastRowId);
+    }
+
+    @Override
+    public long changedRows() {
+        return changedRows;
+    }
+
+    @Override
+    public long lastRowId() {
+        return engine.lastRowId();
+    }
+
+    /**
+     * Switches a setting, but ignores a request to stop deferring foreign keys: SQLite would forget the pending
+     * violations. Deferring ends with the transaction instead.
+     */
+    @Override
+    public void set(Setting setting, boolean isOn) {
+        if (isOn || setting != Setting.DEFER_FOREIGN_KEYS) {
+            engine.useSettings(setting.switchedIn(engine.settings(), isOn));
+        }
+    }
+
+    @Override
+    public void pushSavepoint() {
+        engine.control("SAVEPOINT pando_" + savepoints.size());
+        savepoints.add(changes.size());
+    }
+
+    @Override
+    public void rollBackTo(int depth) {
+        engine.control("ROLLBACK TO pando_" + depth);
+        engine.schema.undone();
+        changes.truncate(savepoints.get(depth));
+        savepoints.subList(depth + 1, savepoints.size()).clear();
+    }
+
+    @Override
+    public void release(int depth) {
+        engine.control("RELEASE pando_" + depth);
+        savepoints.subList(depth, savepoints.size()).clear();
+    }
+
+    @Override
+    public boolean hasWritesAfter(int depth) {
+        return changes.size() > savepoints.get(depth);
+    }
+
+    @Override
+    public void checkDeferred() throws SQLException {
+        if (mayHaveDeferred) {
+            engine.scratch.checkDeferred();
+        }
+    }
+
+    @Override
+    public void transactionEnded() {
+        if (!isDeferring()) {
+            return;
+        }
+        try {
+            checkDeferred();
+            engine.useSettings(Setting.DEFER_FOREIGN_KEYS.switchedIn(engine.settings(), false));
+        } catch (SQLException e) {
+            // The violation is older than the transaction, and the handler can still correct it.
+        }
+    }
+
+    private boolean isDeferring() {
+        return Setting.DEFER_FOREIGN_KEYS.isOnIn(engine.settings());
+    }
+
+    /** Checks what the returned handler has left, and returns its changes. */
+    byte[] finish() throws SQLException {
+        checkLimits();
+        if (engine.schema.facts().hasTemporaryObjects()) {
+            throw new CommandRejectedException(SqlRules.TEMPORARY_OBJECT);
+        }
+        checkDeferred();
+        if (isDeferring()) {
+            engine.useSettings(0);
+            checkDeferred(); // SQLite 3.49 has just forgotten the repairs that were made while deferring
+        }
+        if (mayHaveDeferred) {
+            engine.scratch.checkNoSurplus();
+        }
+        return changes.toBytes();
+    }
+}

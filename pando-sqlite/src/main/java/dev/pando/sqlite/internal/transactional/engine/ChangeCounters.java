@@ -1,0 +1,56 @@
+package dev.pando.sqlite.internal.transactional.engine;
+
+import dev.pando.sqlite.internal.connection.Link;
+import java.sql.SQLException;
+
+/**
+ * Reads SQLite's counts of changed rows, and hides the store's own statements from a handler's {@code changes()}. Runs
+ * on the state machine thread.
+ */
+public final class ChangeCounters {
+    private final Link link;
+
+    /** The count of the handler's latest insert, update or delete. */
+    private long ofHandler;
+
+    private long changesAtStart;
+    private long totalAtStart;
+
+    ChangeCounters(Link link) {
+        this.link = link;
+    }
+
+    public void startStatement(long handlerChanges) {
+        ofHandler = handlerChanges;
+        changesAtStart = changes();
+        totalAtStart = total();
+    }
+
+    /**
+     * Returns the result of {@code changes()} for the handler. SQLite's own count may be that of one of the store's
+     * statements, until the running statement or a step of its triggers has changed it.
+     */
+    long visibleChanges() {
+        return changes() == changesAtStart && totalSinceStart() == 0 ? ofHandler : changes();
+    }
+
+    public long totalSinceStart() {
+        return total() - totalAtStart;
+    }
+
+    long changes() {
+        try {
+            return link.connection.getDatabase().changes();
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+    }
+
+    long total() {
+        try {
+            return link.connection.getDatabase().total_changes();
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+    }
+}

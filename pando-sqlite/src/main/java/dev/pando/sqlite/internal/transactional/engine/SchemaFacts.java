@@ -1,0 +1,52 @@
+package dev.pando.sqlite.internal.transactional.engine;
+
+import dev.pando.sqlite.internal.connection.Link;
+import dev.pando.sqlite.internal.sql.ShadowTables;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a schema may contain, so that a write pays only for the precautions that it needs. A false positive costs time,
+ * and is the same on every member.
+ *
+ * @param hasOrFail whether a constraint or trigger may fail a statement and keep its earlier rows
+ * @param virtualTables their names, in upper case
+ */
+public record SchemaFacts(
+        boolean hasDeferredKeys,
+        boolean readsLastRowId,
+        boolean hasOrFail,
+        boolean hasStatistics,
+        boolean hasTemporaryObjects,
+        List<String> virtualTables) {
+    public static final String OBJECTS =
+            "(SELECT 'main' AS db, * FROM main.sqlite_schema UNION ALL SELECT 'temp', * FROM sqlite_temp_schema)";
+
+    private static final String FLAGS = "SELECT max(sql LIKE '%deferred%'), max(sql LIKE '%last_insert_rowid%'),"
+            + " max(sql LIKE '%fail%'), max(name GLOB 'sqlite_stat*'), max(db = 'temp') FROM " + OBJECTS;
+
+    private static final String VIRTUAL_TABLES =
+            "SELECT name FROM " + OBJECTS + " WHERE type = 'table' AND rootpage = 0";
+
+    static SchemaFacts read(Link link) {
+        List<String> virtual =
+                link.query(VIRTUAL_TABLES, row -> row.getString(1).toUpperCase(Locale.ROOT));
+        Link.Row<SchemaFacts> facts = row -> new SchemaFacts(
+                row.getBoolean(1), row.getBoolean(2), row.getBoolean(3), row.getBoolean(4), row.getBoolean(5), virtual);
+        return link.query(FLAGS, facts).get(0);
+    }
+
+    public boolean hasVirtualTables() {
+        return !virtualTables.isEmpty();
+    }
+
+    /** Returns whether SQLite keeps the rows of a table in memory, and does not notice when SQL changes them. */
+    boolean isCachedTable(String name) {
+        for (String table : virtualTables) {
+            if (name.startsWith(table) && ShadowTables.SUFFIXES.contains(name.substring(table.length()))) {
+                return true;
+            }
+        }
+        return name.startsWith("SQLITE_STAT");
+    }
+}

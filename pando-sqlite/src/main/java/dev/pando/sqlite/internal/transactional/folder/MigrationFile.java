@@ -1,0 +1,103 @@
+package dev.pando.sqlite.internal.transactional.folder;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.sqlite.internal.sql.SqlText;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Extracts the SQL from a migration's file: decodes the text, and leaves out any section that undoes the migration.
+ * Stateless.
+ */
+final class MigrationFile {
+    /** The start of a section for goose, sql-migrate, dbmate, Play, MyBatis or tern. */
+    private static final Pattern TOOL_MARKER = Pattern.compile(
+            "(?i)(?:#\\s*)?--+\\s*(?:\\+goose\\s+|\\+migrate\\s+|migrate:|!|//\\s*@|create above / )(up|down|undo|drop)s?\\b.*");
+
+    /** Some tools take this for the start of a section, and others for a comment. */
+    private static final Pattern PLAIN_MARKER = Pattern.compile("(?i)--[-=\\s]*(up|down)(?: migration)?[-=:\\s]*");
+
+    /** The end of a statement for Drizzle, goose or sql-migrate. */
+    private static final Pattern STATEMENT_END =
+            Pattern.compile("(?i)\\s*--(> statement-breakpoint|\\s*\\+(goose|migrate)\\s+StatementEnd)");
+
+    /** Matches a comment that fills a line as group 1, and consumes the text in which no such comment can begin. */
+    private static final Pattern COMMENT_LINE = Pattern.compile(
+            "(?m)^[ \\t]*((?:#[ \\t]*)?--.*)|--.*|'[^']*'|\"[^\"]*\"|`[^`]*`|\\[[^\\]]*]|/\\*(?s:.*?)\\*/");
+
+    private static final String UNDECODABLE = "\uFFFD";
+
+    private MigrationFile() {}
+
+    /** Throws an {@link IllegalArgumentException} if the file could be misread. */
+    static String sqlOf(byte[] content) {
+        String text = decode(content).replaceFirst("^\uFEFF", "");
+        boolean hasLineFeeds = text.contains("\n"); // only a line feed ends a comment for SQLite
+        String upSections = upSectionsOf(hasLineFeeds ? text : text.replace('\r', '\n'));
+        return withSemicolons(upSections);
+    }
+
+    /** A tool that splits a file at its own markers needs no semicolon there. */
+    private static String withSemicolons(String text) {
+        return COMMENT_LINE.matcher(text).replaceAll(match -> {
+            boolean endsStatement = STATEMENT_END.matcher(match.group()).lookingAt();
+            return endsStatement ? ";$0" : "$0";
+        });
+    }
+
+    /** PowerShell redirects output as UTF-16 with a byte order mark. */
+    private static String decode(byte[] content) {
+        int mark = content.length < 2 ? 0 : ByteBuffer.wrap(content).getChar();
+        boolean isUtf16 = mark == 0xFEFF || mark == 0xFFFE;
+        String text = new String(content, isUtf16 ? StandardCharsets.UTF_16 : UTF_8);
+        boolean isValid = isUtf16 || Arrays.equals(text.getBytes(UTF_8), content);
+        if (text.contains("\0") || (!isValid && hasUndecodableToken(text))) {
+            throw new IllegalArgumentException("It is not UTF-8 text. Save it as UTF-8.");
+        }
+        return text;
+    }
+
+    private static boolean hasUndecodableToken(String sql) {
+        return SqlText.statements(sql).stream().flatMap(List::stream).anyMatch(token -> token.contains(UNDECODABLE));
+    }
+
+    private static String upSectionsOf(String text) {
+        List<MatchResult> comments = COMMENT_LINE
+                .matcher(text)
+                .results()
+                .filter(match -> match.group(1) != null)
+                .toList();
+        boolean hasToolMarker = comments.stream()
+                .anyMatch(comment -> TOOL_MARKER.matcher(comment.group(1)).matches());
+        StringBuilder kept = new StringBuilder();
+        boolean hasSections = hasToolMarker;
+        boolean isUp = true;
+        int start = 0;
+        for (MatchResult comment : comments) {
+            Matcher marker = (hasToolMarker ? TOOL_MARKER : PLAIN_MARKER).matcher(comment.group(1));
+            if (!marker.matches()) {
+                continue;
+            }
+            if (isUp) {
+                kept.append(text, start, comment.start());
+            }
+            isUp = marker.group(1).equalsIgnoreCase("up");
+            hasSections |= isUp;
+            start = comment.end();
+            if (!hasSections && !SqlText.statements(text.substring(start)).isEmpty()) {
+                throw new IllegalArgumentException("The statements after \"" + comment.group(1) + "\" may undo it. To"
+                        + " leave them out, begin the file with \"-- Up\". To run them, remove that comment.");
+            }
+        }
+        if (isUp) {
+            kept.append(text, start, text.length());
+        }
+        return kept.toString();
+    }
+}
