@@ -70,6 +70,7 @@ nav:
       - reference/halts.md
       - reference/divergence.md
       - reference/stores.md
+      - reference/sql.md
       - reference/migrations.md
       - reference/recipes.md
       - reference/storage-format.md

@@ -3,8 +3,8 @@ module dev.pando.sqlite {
     requires static transitive org.jspecify;
     requires transitive dev.pando.service;
     requires transitive java.sql;
+    requires transitive org.xerial.sqlitejdbc;
     requires org.slf4j;
-    requires org.xerial.sqlitejdbc;
 
     exports dev.pando.sqlite;
 }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of a transactional service. As the leader, it evaluates migrations, deadlines and commands. On
- * every member it applies their effects, which runs no application code. Runs on the state machine thread.
+ * every member it applies their effects, which runs no handler. Runs on the state machine thread.
  */
 final class TransactionalMachine<W, V> extends QueryableService<V>
         implements Evaluator<Outcome>,
@@ -193,6 +193,26 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         }
         effect.wakes().forEach(wake -> wake.repeatOn(context));
         return new Outcome.Evaluated(effect.outcome());
+    }
+
+    @Override
+    public Outcome resultOf(ByteBuffer encoded) {
+        Effect effect = EffectChain.decode(encoded);
+        count(effect);
+        if (effect.ending() != Effect.Ending.RETURNED) {
+            throw effect.toRejection();
+        }
+        return new Outcome.Evaluated(effect.outcome());
+    }
+
+    @Override
+    public boolean hasCostlyReplay() {
+        return store.hasCostlyReplay();
+    }
+
+    @Override
+    public boolean takeCheckpointRequest() {
+        return store.takeCheckpointRequest();
     }
 
     /** Every member counts the commands, so that any console shows a failing handler. */

@@ -92,6 +92,11 @@ final class OpenTables implements AutoCloseable, Attempt {
     }
 
     @Override
+    public int protocolLevel() {
+        return 6;
+    }
+
+    @Override
     public long dateMs() {
         return 0;
     }

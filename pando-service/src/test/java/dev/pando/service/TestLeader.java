@@ -59,6 +59,11 @@ final class TestLeader implements Evaluation, CommandContext {
     }
 
     @Override
+    public int protocolLevel() {
+        return 6;
+    }
+
+    @Override
     public long nanoTime() {
         return nanos;
     }

@@ -4,6 +4,8 @@ import dev.pando.MachineContext;
 import dev.pando.service.Service;
 import dev.pando.service.Store;
 import dev.pando.service.TransactionalStore;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import dev.pando.sqlite.internal.connection.DriverProperties;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import dev.pando.sqlite.internal.migration.MigrationCode;
 import dev.pando.sqlite.internal.migration.Script;
@@ -17,14 +19,17 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +58,7 @@ public final class Sqlite
     /** The argument of {@link #importedAt}; null if it was not called. */
     private final @Nullable String lastImported;
 
-    private final boolean enforcesForeignKeys;
+    private final DatabaseOptions options;
 
     /** A migration in Java, which follows the rules for the handler of a command. */
     @FunctionalInterface
@@ -65,11 +70,11 @@ public final class Sqlite
             NavigableMap<Integer, DeclaredMigration> numbered,
             List<DeclaredMigration> files,
             @Nullable String lastImported,
-            boolean enforcesForeignKeys) {
+            DatabaseOptions options) {
         this.numbered = numbered;
         this.files = files;
         this.lastImported = lastImported;
-        this.enforcesForeignKeys = enforcesForeignKeys;
+        this.options = options;
     }
 
     /**
@@ -84,7 +89,7 @@ public final class Sqlite
                 new TreeMap<>(Map.of(0, new DeclaredMigration("", new Script(sql)))),
                 List.of(),
                 null,
-                /* enforcesForeignKeys= */ true);
+                DatabaseOptions.DEFAULT);
     }
 
     /**
@@ -100,7 +105,7 @@ public final class Sqlite
         Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .getCallerClass();
         MigrationFolder found = new MigrationFolder(folder, ClassPathFolder.read(folder, caller));
-        return new Sqlite(new TreeMap<>(), found.migrations(), null, /* enforcesForeignKeys= */ true);
+        return new Sqlite(new TreeMap<>(), found.migrations(), null, DatabaseOptions.DEFAULT);
     }
 
     /**
@@ -132,7 +137,7 @@ public final class Sqlite
         }
         NavigableMap<Integer, DeclaredMigration> more = new TreeMap<>(numbered);
         more.put(version, new DeclaredMigration("", code));
-        return new Sqlite(more, files, lastImported, enforcesForeignKeys);
+        return new Sqlite(more, files, lastImported, options);
     }
 
     /**
@@ -143,7 +148,7 @@ public final class Sqlite
      * @since 0.6
      */
     public Sqlite importedAt(String migration) {
-        return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"), enforcesForeignKeys);
+        return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"), options);
     }
 
     /**
@@ -154,7 +159,69 @@ public final class Sqlite
      * @since 0.6
      */
     public Sqlite withoutForeignKeys() {
-        return new Sqlite(numbered, files, lastImported, /* enforcesForeignKeys= */ false);
+        return with(options.withForeignKeys(false));
+    }
+
+    /**
+     * Adopts the properties with which an application has opened sqlite-jdbc, for a transactional service. Pando honours
+     * those that change results, such as {@code date_class} and {@code foreign_keys}, and ignores those that only tune
+     * the driver. {@code docs/reference/sql.md} lists them.
+     *
+     * @throws IllegalArgumentException naming each property that is unknown, or that Pando cannot honour
+     * @since 0.7
+     */
+    public Sqlite properties(Properties properties) {
+        return with(DriverProperties.apply(properties, options));
+    }
+
+    /**
+     * Like {@link #properties}, for the parameters of a URL. The URL's file is not opened.
+     *
+     * @param url such as {@code jdbc:sqlite:old.db?date_class=TEXT&foreign_keys=on}
+     * @since 0.7
+     */
+    public Sqlite propertiesOf(String url) {
+        return properties(DriverProperties.ofUrl(url));
+    }
+
+    /**
+     * Declares an SQL function of a transactional service, with any number of arguments. It may read the clock or
+     * generate random values: in a write, only the leader calls it, and each result counts towards the size of the
+     * command. An aggregate or window function runs on every member instead, like a {@link #deterministicFunction}.
+     *
+     * @param factory returns a new instance for each connection, such as {@code Uuid4::new}
+     * @throws IllegalArgumentException if the name is already declared, or the factory returns one instance twice
+     * @since 0.7
+     */
+    public Sqlite function(String name, Supplier<? extends org.sqlite.Function> factory) {
+        return with(options.with(options.extensions().withFunction(name, factory, /* isDeterministic= */ false)));
+    }
+
+    /**
+     * Like {@link #function}, for a function whose result depends only on its arguments. Indexes and generated columns
+     * can use it, and its results take no space in the log. Every member calls it, and a member that gets other rows
+     * than the leader halts until it has copied a checkpoint.
+     *
+     * @since 0.7
+     */
+    public Sqlite deterministicFunction(String name, Supplier<? extends org.sqlite.Function> factory) {
+        return with(options.with(options.extensions().withFunction(name, factory, /* isDeterministic= */ true)));
+    }
+
+    /**
+     * Declares a collation of a transactional service. Its order must be the same on every member, and must never change
+     * while an index uses it.
+     *
+     * @param order called by several threads. If it throws, the statement fails
+     * @throws IllegalArgumentException if the name is already declared
+     * @since 0.7
+     */
+    public Sqlite collation(String name, Comparator<String> order) {
+        return with(options.with(options.extensions().withCollation(name, order)));
+    }
+
+    private Sqlite with(DatabaseOptions changed) {
+        return new Sqlite(numbered, files, lastImported, changed);
     }
 
     /**
@@ -183,9 +250,12 @@ public final class Sqlite
             throw new IllegalArgumentException("Sqlite.migrations() and importedAt() need Service.transactional(). With"
                     + " onStore(), use Sqlite.schema() and migration().");
         }
-        if (!enforcesForeignKeys) {
+        if (!options.enforcesForeignKeys()) {
             throw new IllegalArgumentException(
                     "withoutForeignKeys() needs Service.transactional(). With onStore(), foreign keys are always on.");
+        }
+        if (!options.equals(DatabaseOptions.DEFAULT)) {
+            throw new IllegalArgumentException("Properties, functions and collations need Service.transactional().");
         }
         NavigableMap<Integer, Migrations.Step> steps = new TreeMap<>();
         numbered.forEach((version, migration) -> steps.put(version, Migrations.Step.of(version, migration)));
@@ -207,7 +277,7 @@ public final class Sqlite
             }
             all.put(version, file);
         }
-        return new RecordedStore.Provider(all, importedVersion(all), enforcesForeignKeys);
+        return new RecordedStore.Provider(all, importedVersion(all), options);
     }
 
     private OptionalInt importedVersion(NavigableMap<Integer, DeclaredMigration> all) {

@@ -37,7 +37,7 @@ public final class MachineKinds {
 
     private static int levelOf(String kind) {
         if (isTransactional(kind)) {
-            return FeatureLevel.EFFECTS;
+            return FeatureLevel.CHECKED_EFFECTS;
         }
         if (isService(kind)) {
             return FeatureLevel.SERVICE_OUTCOMES;

@@ -21,6 +21,9 @@ public interface Evaluation {
 
     Basis basis();
 
+    /** Returns the protocol level of the last applied configuration. No later batch has a lower one. */
+    int protocolLevel();
+
     /** Returns the leader's time since the epoch. */
     long dateMs();
 

@@ -56,6 +56,25 @@ public interface Evaluator<R> {
     /** Like {@link dev.pando.StateMachine#apply}, for an effect. */
     R applyEffect(CommandContext context, ByteBuffer effect);
 
+    /**
+     * Returns whether applying an effect repeats its handler's work, so that a replay can be slow. The member then
+     * takes checkpoints by the time spent applying, and keeps the instance's directory over a clean stop. After
+     * {@code close}, that directory must hold the whole state, in a form that the factory opens like a checkpoint.
+     */
+    default boolean hasCostlyReplay() {
+        return false;
+    }
+
+    /** Like {@link #applyEffect}, for an effect that a kept directory already holds. Changes no state. */
+    default R resultOf(ByteBuffer effect) {
+        throw new IllegalStateException("The state machine keeps no directory.");
+    }
+
+    /** Returns whether an effect since the last call should never be replayed, so that a checkpoint is due. */
+    default boolean takeCheckpointRequest() {
+        return false;
+    }
+
     /** Returns the bytes that the result codec decodes as a result of {@link #applyEffect}. */
     byte[] encodeResult(R result);
 

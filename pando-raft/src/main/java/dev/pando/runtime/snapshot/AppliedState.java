@@ -106,6 +106,10 @@ public final class AppliedState {
         return index;
     }
 
+    public long term() {
+        return term;
+    }
+
     public SessionTable sessions() {
         return sessions;
     }

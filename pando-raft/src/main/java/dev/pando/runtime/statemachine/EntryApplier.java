@@ -287,7 +287,11 @@ public final class EntryApplier {
         }
         Halt halt = Halt.afterFailure(machine, index, cause);
         halts.add(halt);
-        machines.discard(id);
+        if (halt.reason() == Halt.Reason.MISMATCH) {
+            machines.drop(id); // a replay up to the entry would only delay the repair
+        } else {
+            machines.discard(id);
+        }
         return halt;
     }
 

@@ -7,6 +7,7 @@ import dev.pando.StateMachine;
 import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.host.fleet.metadata.Progress;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.evolution.MigrationProgress;
@@ -39,6 +40,7 @@ import dev.pando.runtime.statemachine.overdue.AbandonedRuns;
 import dev.pando.runtime.statemachine.overdue.CallTimeout;
 import dev.pando.runtime.statemachine.query.MachineReader;
 import dev.pando.runtime.statemachine.remedy.DivergenceHalts;
+import dev.pando.runtime.statemachine.remedy.MismatchRepair;
 import dev.pando.runtime.statemachine.remedy.SkipApplier;
 import dev.pando.runtime.statemachine.remedy.SkipTargets;
 import dev.pando.runtime.statemachine.remedy.StoreRepair;
@@ -95,6 +97,7 @@ public final class StateMachineRunner
     private final EntryApplier applier;
     private final SkipApplier skips;
     private final StoreRepair storeRepair;
+    private final MismatchRepair mismatchRepair;
     private final BatchEvaluator evaluator;
     private final AbandonedRuns abandoned;
     private final CallTimeout timeout;
@@ -157,6 +160,7 @@ public final class StateMachineRunner
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
+        this.mismatchRepair = new MismatchRepair(resources, halts, snapshots, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots, batchLimit);
         this.evaluator = new BatchEvaluator(
@@ -493,9 +497,12 @@ public final class StateMachineRunner
         });
     }
 
-    /** Records which entries the state machines have applied. Called before {@link #closeInstances}. */
-    public void saveHistory() {
-        loop.execute(() -> history.close(appliedIndex()));
+    /** Records which entries the state machines have applied. Called at a clean stop, before {@link #closeInstances}. */
+    public void saveProgress() {
+        loop.execute(() -> {
+            history.close(appliedIndex());
+            machines.keepFiles();
+        });
     }
 
     /** Closes the state machines after {@link #close}, and then runs a task on their loop. */
@@ -587,7 +594,9 @@ public final class StateMachineRunner
             if (source == null || source != feed || state == null || machines.isStopped()) {
                 return;
             }
+            long startNanos = loop.nanoTime();
             boolean mayContinue = applier.apply(entries, state);
+            machines.addApplyingTime(loop.nanoTime() - startNanos);
             progressed(state);
             if (mayContinue) {
                 pauseIfDue(source, entries, state.index());
@@ -624,6 +633,7 @@ public final class StateMachineRunner
     private void progressed(AppliedState state) {
         machines.endBatch();
         storeRepair.check(state.index());
+        mismatchRepair.check(state.term());
         evaluator.afterApplying();
         initialFiles.afterBatch(state.index());
         machines.all().forEach(HostedMachine::publishUsage);

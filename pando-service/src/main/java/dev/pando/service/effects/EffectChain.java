@@ -68,7 +68,7 @@ public final class EffectChain {
         return in.hasRemaining() && in.get(in.position()) == FORM;
     }
 
-    /** Decodes an effect for display, whatever its predecessor is. */
+    /** Decodes an effect without applying it, whatever its predecessor is. */
     public static Effect decode(ByteBuffer in) {
         return Effect.decode(in.position(in.position() + HEADER_BYTES));
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.service.keys.RequestKey;
@@ -173,7 +172,7 @@ public final class HandlerRun implements CommandContext, Attempt {
 
     @Override
     public int protocolLevel() {
-        return FeatureLevel.EFFECTS;
+        return batch.protocolLevel();
     }
 
     @Override

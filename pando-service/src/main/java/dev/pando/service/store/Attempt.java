@@ -8,6 +8,9 @@ public interface Attempt {
     /** Returns the leader's time since the epoch at the start of the run. {@link EffectStore#apply} receives it too. */
     long dateMs();
 
+    /** Returns the cluster's protocol level. Every member can apply the changes of that level. */
+    int protocolLevel();
+
     /** Returns a source of seeds, which is unpredictable except in the simulator. Other members do not have it. */
     RandomGenerator random();
 

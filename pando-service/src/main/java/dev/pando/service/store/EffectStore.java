@@ -2,6 +2,8 @@ package dev.pando.service.store;
 
 import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
+import dev.pando.internal.service.EffectMismatchException;
+import dev.pando.internal.service.Evaluator;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -70,8 +72,22 @@ public interface EffectStore<W, V> extends OpenStore {
      */
     void rollBack();
 
-    /** Applies changes that are not empty. Runs no application code. An exception halts the service on this member. */
+    /**
+     * Applies changes that are not empty. Runs no handler. An exception halts the service on this member.
+     *
+     * @throws EffectMismatchException if the changes give another result than on the leader
+     */
     void apply(byte[] changes, long dateMs);
+
+    /** See {@link Evaluator#hasCostlyReplay}. */
+    default boolean hasCostlyReplay() {
+        return false;
+    }
+
+    /** See {@link Evaluator#takeCheckpointRequest}. */
+    default boolean takeCheckpointRequest() {
+        return false;
+    }
 
     /** Returns whether queries must wait for the rows of a new store's first migrations. Never throws. */
     default boolean holdsReads() {

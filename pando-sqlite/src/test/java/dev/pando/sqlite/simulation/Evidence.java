@@ -37,7 +37,9 @@ final class Evidence {
         DEADLINE_APPLIED,
         DEADLINE_FAILED,
         MIGRATION_APPLIED,
-        MIGRATION_FAILED
+        MIGRATION_FAILED,
+        FILES_KEPT,
+        MEMBER_DISAGREED
     }
 
     private final Set<Long> evaluated = new HashSet<>();

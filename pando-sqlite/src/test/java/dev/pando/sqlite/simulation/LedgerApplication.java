@@ -18,13 +18,14 @@ import dev.pando.testkit.world.Dates;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Runs the ledger on the members of one seed, and requires that none of them ever halts or shows an alarm. */
+/** Runs the ledger on the members of one seed, and requires that only a fault halts one, and that none shows an alarm. */
 final class LedgerApplication implements Application {
     private static final long CHECK_INTERVAL_NANOS = 200_000_000;
 
@@ -44,6 +45,11 @@ final class LedgerApplication implements Application {
 
     /** The members that have been called, and have not been seen to stop. */
     private final Map<LocalMember, BooleanSupplier> watched = new LinkedHashMap<>();
+
+    private final boolean hasMismatches;
+
+    /** The last process on each machine that has disagreed with an effect. */
+    private final Map<SimulatedMachine, Integer> disagreeing = new HashMap<>();
 
     private long lastId;
     private boolean isStopped;
@@ -66,6 +72,7 @@ final class LedgerApplication implements Application {
         this.dates = new Dates(world);
         this.rollouts = new Rollouts(world, servers, place.releases(isFleet), () -> clustersWithData() >= clusters);
         this.entriesPerSnapshot = random.nextInt(40, 400);
+        this.hasMismatches = random.happens(300);
     }
 
     @Override
@@ -79,10 +86,19 @@ final class LedgerApplication implements Application {
                 random.split(),
                 evidence,
                 onViolation);
-        Handlers<?, ?> handlers = code.on(place);
+        Handlers<?, ?> handlers = code.on(place, () -> disagrees(machine));
         return handlers.register(Ledger.ORDINARY_HANDLERS.register(base))
                 .segmentBytes(16 << 10)
                 .compaction(situation -> situation.entries() >= entriesPerSnapshot);
+    }
+
+    private boolean disagrees(SimulatedMachine machine) {
+        boolean disagrees = hasMismatches && !isStopped && random.happens(3);
+        if (disagrees) {
+            evidence.reached.add(Evidence.Goal.MEMBER_DISAGREED);
+            disagreeing.put(machine, machine.processes());
+        }
+        return disagrees;
     }
 
     @Override
@@ -109,7 +125,7 @@ final class LedgerApplication implements Application {
         status.machines().stream()
                 .flatMap(machines -> machines.details().stream())
                 .filter(machine -> machine.state().equals("halted"))
-                .filter(machine -> !LedgerOracle.isHaltByDiskFault(machine.trouble()))
+                .filter(machine -> !LedgerOracle.isHaltByFault(machine.trouble()))
                 .forEach(machine -> onViolation.accept(new Violation("NoHalt", member + ": " + machine.trouble())));
     }
 
@@ -117,6 +133,11 @@ final class LedgerApplication implements Application {
     public void stop() {
         isStopped = true;
         rollouts.stop();
+        for (SimulatedMachine machine : servers.running()) {
+            if (disagreeing.getOrDefault(machine, -1) == machine.processes()) {
+                rollouts.restart(machine); // the operator's remedy, which also ends a back-off
+            }
+        }
     }
 
     @Override

@@ -67,10 +67,10 @@ final class LedgerHandlers {
         this.onViolation = onViolation;
     }
 
-    Handlers<?, ?> on(Place place) {
+    Handlers<?, ?> on(Place place, BooleanSupplier disagrees) {
         EffectStore.Update<Lines> migration = release.hasMigration() ? this::migrate : null;
         return switch (place) {
-            case MEMORY -> inMemory(new MemoryStore.Provider(machine, migration));
+            case MEMORY -> inMemory(new MemoryStore.Provider(machine, migration, evidence, disagrees));
             case SQLITE -> onSqlite(SqlLines.provider(world, migration));
             case TABLES -> onTables();
         };

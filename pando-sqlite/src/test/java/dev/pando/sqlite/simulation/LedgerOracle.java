@@ -127,13 +127,16 @@ final class LedgerOracle {
     }
 
     /** A member that cannot write its record of applied commands halts every state machine, and then stops. */
-    static boolean isHaltByDiskFault(String message) {
+    static boolean isHaltByFault(String message) {
+        if (message.contains("A deliberate mismatch.")) {
+            return true;
+        }
         return message.contains("the record of applied commands could not be written") && message.contains("Injected:");
     }
 
     private static boolean isExplainedByFaults(Throwable cause) {
         if (cause instanceof MachineHaltedException) {
-            return isHaltByDiskFault(cause.getMessage());
+            return isHaltByFault(cause.getMessage());
         }
         boolean blamesApplication = cause instanceof CommandRejectedException || cause instanceof QueryFailedException;
         return cause instanceof RaftException && !blamesApplication;

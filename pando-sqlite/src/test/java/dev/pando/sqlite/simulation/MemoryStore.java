@@ -2,6 +2,7 @@ package dev.pando.sqlite.simulation;
 
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
+import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
@@ -25,14 +26,21 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the ledger on the heap, so that a seed is fast. It also checks that its two kinds of batches never overlap. */
 final class MemoryStore implements EffectStore<Lines, Lines>, Records {
     private static final String FILE = "ledger";
+
+    /** An empty file that only a closed store's directory has. */
+    private static final String CLOSED = "closed";
+
     private static final int LINE_BYTES = 5 * Long.BYTES;
 
     private final SimulatedMachine machine;
+    private final BooleanSupplier disagrees;
+    private final Path directory;
     private final @Nullable Update<Lines> migration;
     private final NavigableMap<String, byte[]> records = new TreeMap<>();
 
@@ -43,8 +51,12 @@ final class MemoryStore implements EffectStore<Lines, Lines>, Records {
     private int migratedVersion;
     private boolean isApplying;
 
-    /** @param migration the migration to version 1; null if the release has none */
-    record Provider(SimulatedMachine machine, @Nullable Update<Lines> migration)
+    /**
+     * @param migration the migration to version 1; null if the release has none
+     * @param disagrees decides for each effect whether this member computes another result than the leader
+     */
+    record Provider(
+            SimulatedMachine machine, @Nullable Update<Lines> migration, Evidence evidence, BooleanSupplier disagrees)
             implements StoreProvider<Lines, Lines> {
         @Override
         public int lastMigration() {
@@ -53,18 +65,21 @@ final class MemoryStore implements EffectStore<Lines, Lines>, Records {
 
         @Override
         public EffectStore<Lines, Lines> open(MachineContext context) {
-            MemoryStore store = new MemoryStore(machine, migration);
+            MemoryStore store = new MemoryStore(this, context.directory());
             Path file = context.directory().resolve(FILE);
             if (Files.exists(file)) {
                 store.load(file);
             }
+            evidence.reachedIf(Files.exists(context.directory().resolve(CLOSED)), Evidence.Goal.FILES_KEPT);
             return store;
         }
     }
 
-    private MemoryStore(SimulatedMachine machine, @Nullable Update<Lines> migration) {
-        this.machine = machine;
-        this.migration = migration;
+    private MemoryStore(Provider provider, Path directory) {
+        this.machine = provider.machine();
+        this.migration = provider.migration();
+        this.disagrees = provider.disagrees();
+        this.directory = directory;
     }
 
     private static final class View implements Lines {
@@ -135,6 +150,10 @@ final class MemoryStore implements EffectStore<Lines, Lines>, Records {
             throw new IllegalStateException("An effect's date is not the one at which its leader began the run.");
         }
         isApplying = true;
+        if (disagrees.getAsBoolean()) {
+            addApplied(new byte[LINE_BYTES]); // no caller may see this line
+            throw new EffectMismatchException("A deliberate mismatch.", null);
+        }
         addApplied(changes);
     }
 
@@ -208,6 +227,14 @@ final class MemoryStore implements EffectStore<Lines, Lines>, Records {
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
         requireNoBatch();
+        byte[] state = encodeState();
+        return () -> {
+            Files.write(empty.resolve(FILE), state);
+            return Set.of();
+        };
+    }
+
+    private byte[] encodeState() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeInt(lines.size());
@@ -219,10 +246,7 @@ final class MemoryStore implements EffectStore<Lines, Lines>, Records {
             out.writeInt(entry.getValue().length);
             out.write(entry.getValue());
         }
-        return () -> {
-            Files.write(empty.resolve(FILE), bytes.toByteArray());
-            return Set.of();
-        };
+        return bytes.toByteArray();
     }
 
     private void load(Path file) {
@@ -242,5 +266,18 @@ final class MemoryStore implements EffectStore<Lines, Lines>, Records {
     }
 
     @Override
-    public void close() {}
+    public boolean hasCostlyReplay() {
+        return true;
+    }
+
+    /** Until now, the directory has held an outdated state, which no start after a crash may use. */
+    @Override
+    public void close() {
+        try {
+            Files.write(directory.resolve(FILE), encodeState());
+            Files.write(directory.resolve(CLOSED), new byte[0]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

@@ -65,7 +65,13 @@ final class Rollouts {
         if (changesTarget && target != Release.CORRECTED && hasData.getAsBoolean()) {
             target = random.oneOf(releases);
         } else if (!outdated.isEmpty()) {
-            restart(random.oneOf(outdated));
+            SimulatedMachine next = random.oneOf(outdated);
+            boolean isClosing = random.nextBoolean() && servers.close(next);
+            if (isClosing) {
+                startAfterClose(next);
+            } else {
+                restart(next);
+            }
         }
     }
 
@@ -81,7 +87,17 @@ final class Rollouts {
                 .toList();
     }
 
-    private void restart(SimulatedMachine machine) {
+    /** Gives a member some time to close, so that a few are killed halfway. */
+    private void startAfterClose(SimulatedMachine machine) {
+        int process = machine.processes();
+        world.time().schedule(random.skewed(1_000_000, MAX_STEP_NANOS), () -> {
+            if (machine.processes() == process) {
+                restart(machine);
+            }
+        });
+    }
+
+    void restart(SimulatedMachine machine) {
         machine.kill();
         servers.start(machine);
     }

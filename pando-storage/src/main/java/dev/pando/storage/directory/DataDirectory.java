@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * groups/GROUP/snapshots/         the group's snapshots
  * groups/GROUP/store-version      with a custom log store, instead of the vote and the segments
  * log-store/                      with a custom log store, for any files that it keeps
- * state-machines/                 the live files of state machines; rebuilt at each start
+ * state-machines/                 the live files of state machines; a start can rebuild them
  * before-rejoin/                  a copy of the data of the last member that left and joined again
  * </pre>
  *

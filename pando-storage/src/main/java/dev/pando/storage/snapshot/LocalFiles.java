@@ -2,6 +2,8 @@ package dev.pando.storage.snapshot;
 
 import dev.pando.storage.Disk;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,8 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * Manages the directories in which state machines keep their own files. Stateless.
@@ -24,8 +28,10 @@ import java.util.zip.CRC32C;
  */
 public final class LocalFiles {
 
-    /** The subdirectory of a data directory for all state machines. Its content is rebuilt at each start. */
+    /** The subdirectory of a data directory for all state machines. A start can rebuild all of its content. */
     public static final String FOLDER = "state-machines";
+
+    private static final String TEMPORARY_PREFIX = "pando-" + FOLDER + "-";
 
     /**
      * Files up to this size are compared by checksum. Their modification time could miss a change, because they can be
@@ -53,7 +59,12 @@ public final class LocalFiles {
     }
 
     public static Path temporary() throws IOException {
-        return Files.createTempDirectory("pando-" + FOLDER + "-");
+        return Files.createTempDirectory(TEMPORARY_PREFIX);
+    }
+
+    /** Returns whether a directory is a result of {@link #temporary}, which no later process finds. */
+    public static boolean isTemporary(Path directory) {
+        return String.valueOf(directory.getFileName()).startsWith(TEMPORARY_PREFIX);
     }
 
     /** Creates an empty directory in place of whatever has its path. Returns its real path. */
@@ -78,14 +89,14 @@ public final class LocalFiles {
         Files.deleteIfExists(path);
     }
 
-    /** Deletes the children whose names match, and then the directory if it is an empty, ordinary one. */
-    public static void deleteMatching(Path directory, String regex) throws IOException {
+    /** Deletes the children that match, and then the directory if it is an empty, ordinary one. */
+    public static void deleteMatching(Path directory, Predicate<Path> which) throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
         }
         try (Stream<Path> children = Files.list(directory)) {
             for (Path child : children.toList()) {
-                if (String.valueOf(child.getFileName()).matches(regex)) {
+                if (which.test(child)) {
                     delete(child);
                 }
             }
@@ -127,7 +138,7 @@ public final class LocalFiles {
     private static void addStamps(Path root, Path path, Map<Path, Stamp> stamps) throws IOException {
         try {
             if (Files.isRegularFile(path)) {
-                stamps.put(root.relativize(path), stampOf(path));
+                stamps.put(root.relativize(path), stampOf(path, MAX_CHECKSUMMED_BYTES));
             } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
                 try (Stream<Path> children = Files.list(path)) {
                     for (Path child : children.toList()) {
@@ -140,13 +151,15 @@ public final class LocalFiles {
         }
     }
 
-    private static Stamp stampOf(Path file) throws IOException {
+    static Stamp stampOf(Path file, long maxChecksummedBytes) throws IOException {
         long bytes = Files.size(file);
-        if (bytes == 0 || bytes > MAX_CHECKSUMMED_BYTES) { // reading an empty lock file would release its lock
+        if (bytes == 0 || bytes > maxChecksummedBytes) { // reading an empty lock file would release its lock
             return new Stamp(bytes, modifiedNanos(file));
         }
         CRC32C checksum = new CRC32C();
-        checksum.update(Files.readAllBytes(file));
+        try (InputStream in = new CheckedInputStream(Files.newInputStream(file), checksum)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
         return new Stamp(bytes, checksum.getValue());
     }
 

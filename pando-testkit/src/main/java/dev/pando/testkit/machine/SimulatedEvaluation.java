@@ -1,6 +1,7 @@
 package dev.pando.testkit.machine;
 
 import dev.pando.Status.Failure;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.service.Evaluation;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -13,6 +14,11 @@ import java.util.random.RandomGenerator;
  */
 record SimulatedEvaluation(Basis basis, long dateMs, RandomGenerator random, Consumer<byte[]> effects)
         implements Evaluation {
+    @Override
+    public int protocolLevel() {
+        return ProtocolLevel.HIGHEST;
+    }
+
     @Override
     public long nanoTime() {
         return 0;

@@ -9,6 +9,7 @@ import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.internal.service.AbandonableRun;
+import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
 import java.io.IOException;
@@ -35,6 +36,7 @@ public final class EvaluatedList {
     public static final long TIMEOUT_MS = 30_000;
     public static final String MIGRATION = "migration";
     public static final String DEADLINE = "deadline";
+    public static final String DIFFERENT = "different";
 
     /** Starts the commands whose runs can be abandoned. The others behave like a store's call that does not end. */
     public static final String ABANDONABLE = "endless";
@@ -48,6 +50,7 @@ public final class EvaluatedList {
     private final Map<String, Runnable> firstRuns = new HashMap<>();
     private Runnable eachRun = () -> {};
     private boolean doMigrationsFail;
+    private boolean hasCostlyReplay;
     private Evaluation latestBatch;
 
     /** Returns a command that sets a deadline, until another command follows. */
@@ -81,6 +84,20 @@ public final class EvaluatedList {
         return options.machine(TYPE.withVersion(version), () -> new Replica(onApply));
     }
 
+    /** Registers a release that cannot reproduce the effects of commands that start with {@link #DIFFERENT}. */
+    public RaftOptions registerDisagreeing(RaftOptions options) {
+        return options.machine(TYPE, () -> {
+            Replica replica = new Replica(() -> {});
+            replica.disagrees = true;
+            return replica;
+        });
+    }
+
+    /** Makes the service declare that its replay is costly, and ask for a checkpoint after its migration. */
+    public void declareCostlyReplay() {
+        hasCostlyReplay = true;
+    }
+
     /** Gives the service a directory, so that it can report corruption. */
     public RaftOptions registerInDirectory(RaftOptions options, Consumer<MachineContext> onOpen) {
         return options.machineInDirectory(TYPE, context -> {
@@ -94,6 +111,8 @@ public final class EvaluatedList {
         private final Runnable onApply;
         private List<String> evaluated;
         private Evaluation batch;
+        private boolean disagrees;
+        private boolean wantsCheckpoint;
 
         Replica(Runnable onApply) {
             this.onApply = onApply;
@@ -171,8 +190,25 @@ public final class EvaluatedList {
             if (Integer.parseInt(parts[0]) != applied.size() + 1) {
                 throw new IllegalStateException("Effect " + parts[0] + " follows effect " + applied.size() + ".");
             }
+            if (disagrees && parts[1].startsWith(DIFFERENT)) {
+                applied.add("wrong");
+                throw new EffectMismatchException("The results differ.", null);
+            }
             applied.add(parts[1]);
+            wantsCheckpoint |= hasCostlyReplay && parts[1].equals(MIGRATION);
             return parts[0];
+        }
+
+        @Override
+        public boolean hasCostlyReplay() {
+            return hasCostlyReplay;
+        }
+
+        @Override
+        public boolean takeCheckpointRequest() {
+            boolean isWanted = wantsCheckpoint;
+            wantsCheckpoint = false;
+            return isWanted;
         }
 
         @Override

@@ -280,6 +280,11 @@ public final class BatchEvaluator implements EffectSource {
         }
 
         @Override
+        public int protocolLevel() {
+            return machines.configuration().level();
+        }
+
+        @Override
         public long dateMs() {
             return environment.wallClockMs(loop);
         }

@@ -10,6 +10,7 @@ import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.format.Remedy;
+import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,8 @@ public record Halt(
         DEADLINE,
         /** A migration of a service has failed at the entry, and would fail again at the next command. */
         MIGRATION,
+        /** The entry is an effect whose result this member cannot reproduce. {@code MismatchRepair} ends the halt. */
+        MISMATCH,
         /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
         RAW_ENTRY,
         /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
@@ -79,6 +82,13 @@ public record Halt(
             return corrupt(machine.type(), index, corruption);
         }
         String name = machine.type().name();
+        if (cause instanceof EffectMismatchException) {
+            String message = "State machine " + name + " cannot reproduce the leader's result of entry " + index
+                    + ", and is halted on this member. " + cause.getMessage() + " No command is lost. The member"
+                    + " copies the checkpoint of a member that agrees, after a back-off if it has done so before."
+                    + COMMITTED;
+            return new Halt(machine.id(), name, index, Reason.MISMATCH, message, cause);
+        }
         if (machine.hasMigrationFailed()) {
             String message = "State machine " + name + " failed to migrate at entry " + index
                     + ", and is halted before it on this member. " + CORRECT_MIGRATION + COMMITTED + " Cause: " + cause;
@@ -191,7 +201,7 @@ public record Halt(
             case ENTRY, RAW_ENTRY -> Remedy.SKIP;
             case DEADLINE -> Remedy.POSTPONE_DEADLINE;
             case DIVERGED -> Remedy.REPLACE_STATE;
-            case REPLACING, CORRUPT -> Remedy.AWAIT_SNAPSHOT;
+            case REPLACING, CORRUPT, MISMATCH -> Remedy.AWAIT_SNAPSHOT;
             case LATE_SKIP -> Remedy.AWAIT_SNAPSHOT_OR_SKIP;
             case NO_STATE, MIGRATION -> Remedy.RESTART;
         };
@@ -203,7 +213,10 @@ public record Halt(
     }
 
     public boolean isFailureAtEntry() {
-        return reason == Reason.ENTRY || reason == Reason.DEADLINE || reason == Reason.MIGRATION;
+        return reason == Reason.ENTRY
+                || reason == Reason.DEADLINE
+                || reason == Reason.MIGRATION
+                || reason == Reason.MISMATCH;
     }
 
     /** Returns whether a committed request for the entry ends the halt. Older versions also skipped at a deadline. */

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +34,9 @@ public final class HaltController {
 
     /** The divergences that become halts once they are on disk. Used on the state machine loop. */
     private int recordings;
+
+    /** For each state machine, the last {@link Halt.Reason#MISMATCH} whose back-off has ended. */
+    private final Map<Integer, Halt> allowedRepairs = new ConcurrentHashMap<>();
 
     private final AppliedHistory history;
 
@@ -118,10 +122,19 @@ public final class HaltController {
             return 0;
         }
         return halts.stream()
-                .filter(Halt::isRepairDue)
+                .filter(halt -> halt.isRepairDue() || isRepairAllowed(halt))
                 .mapToLong(Halt::minSnapshotIndex)
                 .max()
                 .orElse(0);
+    }
+
+    /** Lets another member's snapshot end a {@link Halt.Reason#MISMATCH}. */
+    public void allowRepair(Halt mismatch) {
+        allowedRepairs.put(mismatch.machine(), mismatch);
+    }
+
+    public boolean isRepairAllowed(Halt halt) {
+        return halt.equals(allowedRepairs.get(halt.machine()));
     }
 
     public void beginRecording() {

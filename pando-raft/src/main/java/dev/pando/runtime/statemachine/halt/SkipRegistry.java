@@ -34,6 +34,10 @@ public final class SkipRegistry {
         return !skipped.isEmpty() && skipped.contains(index);
     }
 
+    public boolean hasSkipAfter(long index) {
+        return !skipped.tailSet(index + 1).isEmpty();
+    }
+
     public PostponedDeadlines postponed() {
         return postponed;
     }

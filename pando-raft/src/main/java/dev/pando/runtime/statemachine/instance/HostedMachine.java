@@ -28,6 +28,7 @@ import dev.pando.internal.service.Evaluator;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.internal.service.Migratable;
 import dev.pando.runtime.divergence.ResultChecksums;
+import dev.pando.storage.snapshot.CleanStop;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,6 +97,9 @@ public final class HostedMachine<C, R> {
     private long batchedChanges;
 
     private @Nullable Throwable batchFailure;
+
+    /** The stop whose files the instance has opened; null if it has started from a checkpoint or from nothing. */
+    private @Nullable CleanStop keptSince;
 
     @SuppressWarnings("unchecked") // an evaluator has the result type of its state machine
     private HostedMachine(
@@ -269,14 +273,43 @@ public final class HostedMachine<C, R> {
 
     public void close() throws Exception {
         try {
-            if (machine instanceof AutoCloseable closeable) {
-                calls.run(type.name(), MachineCall.CLOSE, closeable::close);
-            }
+            closeInstance();
         } finally {
             if (store != null) {
                 LocalFiles.delete(store.directory());
             }
         }
+    }
+
+    /** Like {@link #close}, but leaves the directory. */
+    public void closeInstance() throws Exception {
+        if (machine instanceof AutoCloseable closeable) {
+            calls.run(type.name(), MachineCall.CLOSE, closeable::close);
+        }
+    }
+
+    /** Notes that the instance's files already hold the entries up to a stop, so that a replay must pass over them. */
+    public void continueFrom(CleanStop stop) {
+        keptSince = stop;
+    }
+
+    public @Nullable CleanStop keptSince() {
+        return keptSince;
+    }
+
+    /** Returns whether the instance's files already held the entry at an index when it opened them. */
+    public boolean holds(long index) {
+        return keptSince != null && index <= keptSince.index();
+    }
+
+    /** See {@link Evaluator#hasCostlyReplay}. */
+    public boolean hasCostlyReplay() {
+        return evaluator != null && evaluator.hasCostlyReplay();
+    }
+
+    /** See {@link Evaluator#takeCheckpointRequest}. */
+    public boolean takeCheckpointRequest() {
+        return evaluator != null && evaluator.takeCheckpointRequest();
     }
 
     /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
@@ -361,11 +394,16 @@ public final class HostedMachine<C, R> {
     }
 
     private CommandOutcome<R> applyEffect(Evaluator<R> target, ByteBuffer effect) {
-        handleDeadline();
+        boolean isHeld = holds(context.index());
+        if (isHeld) {
+            markUsed();
+        } else {
+            handleDeadline();
+        }
         calls.moveTo(MachineCall.APPLY);
         CommandOutcome<R> applied;
         try {
-            applied = outcome(target.applyEffect(context, effect));
+            applied = outcome(isHeld ? target.resultOf(effect) : target.applyEffect(context, effect));
         } catch (CommandRejectedException rejection) {
             applied = CommandOutcome.rejected(rejection);
         }
@@ -407,6 +445,10 @@ public final class HostedMachine<C, R> {
 
     /** Applies a timer entry. Any exception comes from the state machine. */
     public void applyTimer(LogEntry entry, CatalogHistory catalogs) {
+        if (holds(entry.index())) {
+            markUsed();
+            return;
+        }
         context.moveTo(entry.index(), entry, catalogs);
         boolean hasRecords = context.protocolLevel() >= FeatureLevel.MIGRATION_RECORDS;
         run(MachineCall.ON_DEADLINE, () -> {
@@ -452,8 +494,7 @@ public final class HostedMachine<C, R> {
             calls.moveTo(MachineCall.END_BATCH);
             throw new IllegalStateException("endBatch() has failed: " + batchFailure, batchFailure);
         }
-        record.markUsed();
-        hasState = true;
+        markUsed();
         changes++;
         boolean mayBeDue = deadlineMs <= context.timeMs() || migration.isPresent();
         wasDeadlineDue = mayBeDue && dueMs(context.index(), context::activeVersion) <= context.timeMs();
@@ -462,6 +503,11 @@ public final class HostedMachine<C, R> {
             migrateIfDue();
             machine.onDeadline(context);
         }
+    }
+
+    private void markUsed() {
+        record.markUsed();
+        hasState = true;
     }
 
     private void migrateIfDue() {

@@ -21,6 +21,7 @@ import dev.pando.runtime.statemachine.halt.SkipRegistry;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.instance.InstanceRecord;
 import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.snapshot.CleanStop;
 import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ public final class HostedMachines {
     private final FileSnapshotStore store;
     private final SkipRegistry skips = new SkipRegistry();
     private final CatalogHistory catalogs = new CatalogHistory();
+    private final ReplayCost replayCost = new ReplayCost();
 
     /** The instances by id. A state machine has none if it is retired, discarded or not registered. */
     private final LongMap<HostedMachine<?, ?>> byId = new LongMap<>();
@@ -102,7 +105,8 @@ public final class HostedMachines {
                 .toList()
                 .forEach(this::discard);
         halts.all().stream()
-                .filter(halt -> halt.awaitsSnapshot() && halt.isEndedBy(covered))
+                .filter(halt -> halt.awaitsSnapshot() || halts.isRepairAllowed(halt))
+                .filter(halt -> halt.isEndedBy(covered))
                 .forEach(halt -> discard(halt.machine()));
         discardIfFilesWereRepaired();
         if (state != null && covered <= state.index() && discarded.isEmpty()) {
@@ -178,6 +182,10 @@ public final class HostedMachines {
         List<HostedMachine<?, ?>> all = sorted;
         for (int i = 0; i < all.size(); i++) { // allocates no iterator
             HostedMachine<?, ?> machine = all.get(i);
+            boolean wantsCheckpoint = machine.takeCheckpointRequest();
+            if (wantsCheckpoint) {
+                replayCost.requestCheckpoint();
+            }
             Throwable failure = machine.endBatch();
             if (failure == null || machine.corruption() != null) {
                 continue; // StoreRepair handles corruption
@@ -193,6 +201,47 @@ public final class HostedMachines {
             HostedMachine.rethrowFatal(failure);
         }
         lifecycle.closeUnused();
+    }
+
+    /** Makes {@link #close} keep the directories that save a costly replay. Called after a clean stop. */
+    public void keepFiles() {
+        // After a skip, the outcome of a later effect depends on the state before it, which only a replay has.
+        if (state == null || !isCaughtUp() || skips.hasSkipAfter(resources.snapshotIndex())) {
+            return;
+        }
+        endBatch();
+        for (HostedMachine<?, ?> machine : sorted) {
+            if (machine.hasCostlyReplay() && halts.of(machine.id()) == null && corruptFile() == null) {
+                lifecycle.keepAtStop(machine, state, replayCost.nanos());
+            }
+        }
+    }
+
+    /** Returns whether an instance's kept files are ahead of the applied index, so that no snapshot would be exact. */
+    public boolean isAheadOfLog() {
+        long nextIndex = state == null ? 0 : state.index() + 1;
+        return anyInstance(machine -> machine.holds(nextIndex));
+    }
+
+    /** Counts the time of a batch, if a state machine's replay is costly. */
+    public void addApplyingTime(long nanos) {
+        if (anyInstance(HostedMachine::hasCostlyReplay)) {
+            replayCost.add(nanos);
+        }
+    }
+
+    private boolean anyInstance(Predicate<HostedMachine<?, ?>> condition) {
+        List<HostedMachine<?, ?>> all = sorted;
+        for (int i = 0; i < all.size(); i++) { // allocates no iterator
+            if (condition.test(all.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public ReplayCost replayCost() {
+        return replayCost;
     }
 
     /** Closes all instances, and then runs a task. */
@@ -214,7 +263,9 @@ public final class HostedMachines {
         configuration = point.configuration().configuration();
         catalogs.reset(configuration);
         loader.haltDiverged(point.index());
+        replayCost.cover(replayCost.nanos());
         create(id -> true, reader);
+        lifecycle.deleteUnusedFiles();
         lifecycle.created.complete(null);
         AppliedState loaded = AppliedState.beginning();
         results = memory.newResultCache();
@@ -255,6 +306,10 @@ public final class HostedMachines {
         if (isAcquired) {
             machine.setPostponed(skips.postponed());
             byId.put(machine.id(), machine);
+            CleanStop stop = machine.keptSince();
+            if (stop != null && stop.snapshotIndex() == resources.snapshotIndex()) {
+                replayCost.add(Math.max(0, stop.replayNanos() - replayCost.nanos())); // each record has the whole cost
+            }
         } else {
             loader.haltAsUnusable(machine, resources.snapshotIndex(), InstanceRecord.SHARED);
         }

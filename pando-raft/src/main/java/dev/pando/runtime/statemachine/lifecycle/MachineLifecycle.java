@@ -1,17 +1,22 @@
 package dev.pando.runtime.statemachine.lifecycle;
 
 import dev.pando.RegisteredMachine;
+import dev.pando.core.SnapshotPoint;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.instance.InstanceRecord;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.runtime.statemachine.instance.MachineUse;
 import dev.pando.runtime.statemachine.instance.StoreContext;
 import dev.pando.storage.snapshot.CheckpointReader;
+import dev.pando.storage.snapshot.CleanStop;
+import dev.pando.storage.snapshot.FileSnapshotReader;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +48,10 @@ public final class MachineLifecycle {
     private final NodeResources resources;
     private final MachineDirectories directories;
     private final InitialFiles initialFiles;
+    private final KeptFiles keptFiles;
+
+    /** The records for the instances whose directories stay when the member stops, by id. */
+    private final Map<Integer, CleanStop> cleanStops = new TreeMap<>();
     /**
      * Whether every instance that is to be replaced has its successor. Until then, a factory may still return an old
      * instance, which must be open.
@@ -74,6 +83,7 @@ public final class MachineLifecycle {
         this.directories = new MachineDirectories(resources.environment(), resources.dataDirectory());
         this.hasAllSuccessors = hasAllSuccessors;
         this.initialFiles = new InitialFiles(resources);
+        this.keptFiles = new KeptFiles(resources);
     }
 
     /**
@@ -86,14 +96,20 @@ public final class MachineLifecycle {
         closeQuietly("The state machines' directory of an earlier run", directories::deleteLeftovers);
     }
 
-    /** Creates an instance, from its checkpoint if the snapshot has one. Its predecessor must be unused. */
-    HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable CheckpointReader checkpoints)
-            throws IOException {
+    /** Creates an instance, from its kept files or its checkpoint if it has any. Its predecessor must be unused. */
+    HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader snapshot) throws IOException {
         int id = spec.type().id();
         if (!(spec.factory() instanceof DirectoryFactory)) {
             return createOnHeap(spec);
         }
         close(id);
+        HostedMachine<?, ?> kept = reopen(
+                spec,
+                snapshot == null ? SnapshotPoint.NONE : snapshot.snapshot().point());
+        if (kept != null) {
+            return kept;
+        }
+        CheckpointReader checkpoints = snapshot == null ? null : snapshot.checkpoints();
         StoreContext context = Objects.requireNonNull(directories.prepare(spec));
         context.whenCorrupt(onCorruption);
         if (checkpoints == null || !checkpoints.hasCheckpointOf(id)) {
@@ -108,6 +124,34 @@ public final class MachineLifecycle {
         } catch (RuntimeException e) {
             checkpoints.verify(resources.loops()::checkNotStopped); // reports corruption that the exception may hide
             throw e;
+        }
+    }
+
+    /** Returns an instance on the files of the last clean stop, or null if there are none that it may use. */
+    private @Nullable HostedMachine<?, ?> reopen(RegisteredMachine<?, ?> spec, SnapshotPoint snapshot)
+            throws IOException {
+        Path directory = directories.pathOf(spec);
+        CleanStop stop = keptFiles.take(spec, directory, snapshot);
+        if (stop == null) {
+            return null;
+        }
+        StoreContext context = directories.contextOf(directory.toRealPath());
+        context.whenCorrupt(onCorruption);
+        HostedMachine<?, ?> machine = open(spec, context);
+        initialFiles.check(machine); // a snapshot with a checkpoint replaces the origin
+        machine.continueFrom(stop);
+        return machine;
+    }
+
+    /** Called once all instances have been created. */
+    void deleteUnusedFiles() {
+        closeQuietly("A directory of the last stop", directories::deleteKept);
+    }
+
+    /** Makes {@link #stop} leave an instance's directory, which holds the log up to a state. */
+    void keepAtStop(HostedMachine<?, ?> machine, AppliedState state, long replayNanos) {
+        if (directories.arePermanent()) {
+            cleanStops.put(machine.id(), keptFiles.describe(machine, state, replayNanos));
         }
     }
 
@@ -245,8 +289,14 @@ public final class MachineLifecycle {
 
     private void close(int id) {
         HostedMachine<?, ?> machine = ending.remove(id);
-        if (machine != null && !reused.contains(id) && !machine.record().isShared()) {
+        if (machine == null || reused.contains(id) || machine.record().isShared()) {
+            return;
+        }
+        CleanStop stop = cleanStops.remove(id);
+        if (stop == null || machine.corruption() != null) { // a query may have found corruption meanwhile
             closeQuietly("State " + machine.type(), machine::close);
+        } else {
+            closeQuietly("State " + machine.type(), () -> keptFiles.keep(machine, stop));
         }
     }
 

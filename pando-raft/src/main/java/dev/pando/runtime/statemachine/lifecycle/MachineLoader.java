@@ -62,7 +62,7 @@ public final class MachineLoader {
             return null;
         }
         try {
-            return machines.lifecycle().create(spec, reader == null ? null : reader.checkpoints());
+            return machines.lifecycle().create(spec, reader);
         } catch (RuntimeException | Error e) {
             HostedMachine.rethrowFatal(e);
             if (e instanceof CorruptStoreException corruption && spec.hasDirectory()) {

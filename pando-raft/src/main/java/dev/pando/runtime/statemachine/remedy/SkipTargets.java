@@ -117,7 +117,7 @@ public final class SkipTargets implements SkipCheck.Targets {
      * needless.
      */
     public Remedy remedyFor(Halt halt) {
-        if (!halt.isFailureAtEntry()) {
+        if (!halt.isFailureAtEntry() || halt.reason() == Halt.Reason.MISMATCH) {
             return halt.remedy();
         }
         if (halt.index() == inDoubtIndex || halt.isCausedByFullDisk()) {

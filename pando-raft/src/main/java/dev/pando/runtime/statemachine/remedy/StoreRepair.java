@@ -47,7 +47,7 @@ public final class StoreRepair {
     private final SnapshotScheduler snapshots;
     private final CorruptionListener corruption;
     private final Runnable recover;
-    private final RepairBackoff backoff = new RepairBackoff();
+    private final RepairBackoff backoff = RepairBackoff.forCorruption();
 
     /**
      * For each state machine that was repaired, the snapshot from which it was last rebuilt; empty if it was rebuilt
@@ -118,8 +118,8 @@ public final class StoreRepair {
     }
 
     /**
-     * Schedules the repair for a new halt that corruption has caused. For any other halt, it verifies the checkpoints:
-     * a corrupt file may be the hidden cause, and the background scan could take hours to reach that file.
+     * Schedules the repair for a new halt that corruption has caused. For an unexplained halt, it verifies the
+     * checkpoints: a corrupt file may be the hidden cause, and the background scan could take hours to reach it.
      */
     private void investigate(Halt halt) {
         if (halt.reason() == Halt.Reason.CORRUPT) {
@@ -130,7 +130,8 @@ public final class StoreRepair {
                 delayNanos = backoff.nextDelayNanos(loop.nanoTime());
             }
             loop.schedule(delayNanos, () -> repair(halt));
-        } else if (DirectoryFactory.isUsedBy(resources.config().options())) {
+        } else if (halt.reason() != Halt.Reason.MISMATCH
+                && DirectoryFactory.isUsedBy(resources.config().options())) {
             resources.loops().snapshots.execute(() -> verifyCheckpoints(halt, /* suspect= */ null));
         }
     }

@@ -166,8 +166,8 @@ public final class SnapshotScheduler {
 
     /** Checks periodically, because a snapshot can become due by age while nothing is applied. */
     public void scheduleCheck() {
-        long intervalNanos = Math.max(
-                CHECK_INTERVAL_NANOS, quiesces && !halts.isAnyStateWrong() ? idleNanos / IDLE_CHECK_DIVISOR : 0);
+        long intervalNanos =
+                Math.max(CHECK_INTERVAL_NANOS, quiesces && !needsCopy() ? idleNanos / IDLE_CHECK_DIVISOR : 0);
         EventLoop.Timer timer = loop.schedule(intervalNanos, () -> {
             if (!machines.isStopped()) {
                 idleNanos += intervalNanos;
@@ -188,8 +188,18 @@ public final class SnapshotScheduler {
     private boolean canFallDue() {
         return requestedIndex >= 0
                 || skipIndex > coveredIndex()
-                || halts.isAnyStateWrong()
+                || needsCopy()
+                || isReplayTooLong()
                 || (policy instanceof SizePolicy size ? logBytes >= size.minBytes() : entries > 0);
+    }
+
+    private boolean needsCopy() {
+        return halts.isAnyStateWrong() || halts.neededSnapshotIndex() != 0;
+    }
+
+    /** A policy of the application's own decides alone. */
+    private boolean isReplayTooLong() {
+        return policy instanceof SizePolicy && machines.replayCost().isCheckpointDue(store.copiedBytes());
     }
 
     /** Returns to one check per second. */
@@ -249,7 +259,7 @@ public final class SnapshotScheduler {
     }
 
     private void takeAwaited() {
-        if (inProgress || awaiting.isEmpty() || machines.isStopped()) {
+        if (inProgress || awaiting.isEmpty() || machines.isStopped() || machines.isAheadOfLog()) {
             return;
         }
         served.addAll(awaiting);
@@ -386,8 +396,9 @@ public final class SnapshotScheduler {
         isAtHaltLimit = !halts.isEmpty()
                 && logBytes >= MIN_HALT_LIMIT_BYTES
                 && isDueDespiteHalt(HALT_LIMIT_FACTOR, logBytes < AGED_HALT_LIMIT_BYTES ? Duration.ZERO : age());
+        takeAwaited(); // its callers may have waited for the log to reach a state machine's kept files
         AppliedState state = machines.state();
-        if (state == null || !machines.isCaughtUp() || !halts.isEmpty() || inProgress) {
+        if (state == null || !machines.isCaughtUp() || !halts.isEmpty() || inProgress || machines.isAheadOfLog()) {
             return;
         }
         boolean isRequested = isRequested();
@@ -406,7 +417,7 @@ public final class SnapshotScheduler {
         }
         inProgress = true;
         try {
-            boolean isDue = isRequested || hasTurn || askPolicy();
+            boolean isDue = isRequested || hasTurn || isReplayTooLong() || askPolicy();
             if (!isDue) {
                 inProgress = false;
                 return;
@@ -475,12 +486,14 @@ public final class SnapshotScheduler {
         startedIndex = state.index();
         long takenBytes = logBytes;
         long takenEntries = entries;
+        long takenNanos = machines.replayCost().nanos();
         CompletableFuture<Void> done = new CompletableFuture<>();
         done.whenComplete((nothing, failure) -> loop.execute(() -> {
             if (failure == null) {
                 logBytes = Math.max(0, logBytes - takenBytes); // negative if a snapshot was installed meanwhile
                 entries = Math.max(0, entries - takenEntries);
                 sinceNanos = loop.nanoTime();
+                machines.replayCost().cover(takenNanos);
             }
             finished(failure);
         }));

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a handler's writes, in the format of {@code docs/reference/storage-format.md}. Not thread-safe. */
@@ -15,6 +16,14 @@ public final class Changes {
 
     /** The first byte of a migration, which contains such a sequence. */
     public static final byte MIGRATION = 2;
+
+    /** Like {@link #STATEMENTS}, with the leader's {@link SqlCode}, and a checksum for each write. */
+    public static final byte CHECKED_STATEMENTS = 3;
+
+    /** The bits that follow a checked write's settings. */
+    static final int HAS_INPUTS = 16;
+
+    static final int IS_SAMPLED = 32;
 
     static final byte NULL = 0;
     static final byte INTEGER = 1;
@@ -29,21 +38,55 @@ public final class Changes {
 
     private final boolean hasForeignKeys;
 
-    /** @param hasForeignKeys whether the writes run with foreign keys on */
-    public Changes(boolean hasForeignKeys) {
+    private final @Nullable SqlCode code;
+
+    /**
+     * @param hasForeignKeys whether the writes run with foreign keys on
+     * @param code null if the writes have no checksums
+     */
+    public Changes(boolean hasForeignKeys, @Nullable SqlCode code) {
         this.hasForeignKeys = hasForeignKeys;
+        this.code = code;
     }
 
     public void add(Write write) {
         if (size() == 0) {
-            reserve(1).put(STATEMENTS);
-            putNumber(hasForeignKeys ? 1 : 0);
+            putHeader();
         }
         Integer earlier = offsets.putIfAbsent(write.sql(), size());
         putValue(earlier == null ? write.sql() : Long.valueOf(earlier));
         putNumber(write.values().size());
         write.values().forEach(this::putValue);
-        putNumber(write.settings());
+        if (code == null) {
+            putNumber(write.settings());
+            putInputs(write);
+            putNumber(write.changedRows());
+        } else {
+            putChecked(write, Objects.requireNonNull(write.checksum()));
+        }
+    }
+
+    private void putHeader() {
+        reserve(1).put(code == null ? STATEMENTS : CHECKED_STATEMENTS);
+        putNumber(hasForeignKeys ? 1 : 0);
+        if (code != null) {
+            putValue(code.sqliteVersion());
+            putNumber(code.hasExtensions() ? 1 : 0);
+        }
+    }
+
+    /** Leaves out empty inputs, which nearly pays for the checksum. */
+    private void putChecked(Write write, RowChecksum checksum) {
+        boolean hasInputs = write.lastRowId() != null || !write.inputs().isEmpty();
+        putNumber(write.settings() | (hasInputs ? HAS_INPUTS : 0) | (checksum.isSampled() ? IS_SAMPLED : 0));
+        if (hasInputs) {
+            putInputs(write);
+        }
+        putNumber(write.changedRows());
+        reserve(Integer.BYTES).putInt(checksum.value());
+    }
+
+    private void putInputs(Write write) {
         putValue(write.lastRowId());
         putValue(write.inputs().seed);
         putNumber(write.inputs().results.size());
@@ -51,7 +94,6 @@ public final class Changes {
             putValue(call);
             putValue(result);
         });
-        putNumber(write.changedRows());
     }
 
     public int size() {

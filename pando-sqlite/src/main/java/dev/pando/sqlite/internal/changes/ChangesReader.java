@@ -15,23 +15,36 @@ public final class ChangesReader {
     private final ByteBuffer buffer;
     private final Map<Long, String> sqlByOffset = new HashMap<>();
     private final boolean hasForeignKeys;
+    private final @Nullable SqlCode code;
 
     public ChangesReader(byte[] changes) {
         buffer = ByteBuffer.wrap(changes);
         if (changes.length == 0) {
             hasForeignKeys = false;
+            code = null;
             return;
         }
         byte format = buffer.get();
-        if (format != Changes.STATEMENTS) {
+        if (format != Changes.STATEMENTS && format != Changes.CHECKED_STATEMENTS) {
             throw new IllegalArgumentException(
                     "The SQLite changes have the unknown format " + format + ". Upgrade Pando on this member.");
         }
         hasForeignKeys = readNumber() != 0;
+        code = format == Changes.CHECKED_STATEMENTS ? readCode() : null;
+    }
+
+    private SqlCode readCode() {
+        String sqliteVersion = (String) Objects.requireNonNull(readValue());
+        return new SqlCode(sqliteVersion, readNumber() != 0);
     }
 
     public boolean hasForeignKeys() {
         return hasForeignKeys;
+    }
+
+    /** Returns the leader's code, or null if the writes have no checksums. */
+    public @Nullable SqlCode code() {
+        return code;
     }
 
     public int offset() {
@@ -44,16 +57,33 @@ public final class ChangesReader {
         for (long left = readNumber(); left > 0; left--) {
             values.add(readValue());
         }
-        int settings = (int) readNumber();
-        Long lastRowId = (Long) readValue();
+        int flags = (int) readNumber();
+        Long lastRowId = null;
         Inputs inputs = Inputs.forReplay();
+        if (code == null || (flags & Changes.HAS_INPUTS) != 0) {
+            lastRowId = (Long) readValue();
+            readInto(inputs);
+        }
+        long changedRows = readNumber();
+        boolean isSampled = (flags & Changes.IS_SAMPLED) != 0;
+        RowChecksum checksum = code == null ? null : new RowChecksum(buffer.getInt(), isSampled);
+        int settings = flags & ~(Changes.HAS_INPUTS | Changes.IS_SAMPLED);
+        return new Write(sql, values, settings, lastRowId, inputs, changedRows, checksum);
+    }
+
+    /** Passes over the writes before an offset. */
+    public void skipTo(int offset) {
+        while (offset() < offset) {
+            next();
+        }
+    }
+
+    private void readInto(Inputs inputs) {
         inputs.seed = (byte[]) readValue();
         for (long left = readNumber(); left > 0; left--) {
             String call = (String) Objects.requireNonNull(readValue());
             inputs.results.put(call, readValue());
         }
-        long changedRows = readNumber();
-        return new Write(sql, values, settings, lastRowId, inputs, changedRows);
     }
 
     private String readSql() {

@@ -42,16 +42,28 @@ public final class Inputs {
     /** Returns the recorded result of a call, after recording the local one if there was none. */
     public @Nullable Object resultOf(String call, Supplier<@Nullable Object> local) {
         if (!results.containsKey(call)) {
-            results.put(call, local.get());
-            minimumBytes += call.length();
+            Object result = local.get();
+            results.put(call, result);
+            minimumBytes += call.length() + lengthOf(result);
         }
         return results.get(call);
     }
 
+    private static int lengthOf(@Nullable Object value) {
+        if (value instanceof String text) {
+            return text.length();
+        }
+        return value instanceof byte[] blob ? blob.length : 0;
+    }
+
+    boolean isEmpty() {
+        return seed == null && results.isEmpty();
+    }
+
     /** Like {@link #resultOf}, for a function whose result changes during a statement. */
-    public @Nullable Object nextResult(long local) {
+    public @Nullable Object nextResult(Supplier<@Nullable Object> local) {
         callCount++;
-        return resultOf("#" + callCount, () -> local);
+        return resultOf("#" + callCount, local);
     }
 
     /** Returns a lower bound on the encoded size. */

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings the bits of each {@link Setting} that was on
  * @param lastRowId {@code last_insert_rowid()} before the statement; null if the statement cannot read it
  * @param changedRows {@code changes()} after an insert, update or delete; otherwise 0
+ * @param checksum null below protocol level 6
  */
 public record Write(
         String sql,
@@ -17,4 +18,5 @@ public record Write(
         int settings,
         @Nullable Long lastRowId,
         Inputs inputs,
-        long changedRows) {}
+        long changedRows,
+        @Nullable RowChecksum checksum) {}

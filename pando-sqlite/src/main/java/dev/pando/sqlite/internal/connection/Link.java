@@ -13,6 +13,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteCommitListener;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
 
 /** A connection with the prepared statements of the store's own SQL. One thread uses it at a time. */
 public final class Link implements AutoCloseable {
@@ -26,6 +28,11 @@ public final class Link implements AutoCloseable {
     public final Links links;
 
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
+
+    private long schemaReloads;
+
+    /** The first failure of a collation that no caller has received yet. */
+    private @Nullable SQLException collationFailure;
 
     public interface Row<T> {
         T read(ResultSet row) throws SQLException;
@@ -94,6 +101,39 @@ public final class Link implements AutoCloseable {
             statement.execute("PRAGMA " + setting);
         } catch (SQLException e) {
             throw links.failure(e);
+        }
+    }
+
+    /** Makes SQLite load its schema and its statistics again. A running statement fails when it next opens a table. */
+    public void reloadSchema() {
+        set("writable_schema = RESET");
+        schemaReloads++;
+    }
+
+    /** Counts the calls of {@link #reloadSchema}. Other connections do not notice new statistics by themselves. */
+    public long schemaReloads() {
+        return schemaReloads;
+    }
+
+    void collationFailed(String name, Throwable thrown) {
+        if (collationFailure == null) {
+            collationFailure = DB.newSQLException(Codes.SQLITE_ERROR, "The collation " + name + " threw " + thrown);
+            collationFailure.initCause(thrown);
+        }
+    }
+
+    /** Returns and forgets the failure of a collation. If there is one, the last statement's result is wrong. */
+    public @Nullable SQLException takeCollationFailure() {
+        SQLException failure = collationFailure;
+        collationFailure = null;
+        return failure;
+    }
+
+    /** Throws if a collation has failed since the last call. */
+    public void checkCollations() throws SQLException {
+        SQLException failure = takeCollationFailure();
+        if (failure != null) {
+            throw failure;
         }
     }
 

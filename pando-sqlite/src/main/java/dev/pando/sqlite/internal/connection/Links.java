@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Properties;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -16,45 +16,64 @@ import org.sqlite.SQLiteConfig;
 
 /** Opens the connections of one database, closes those that remain, and reports their failures. Thread-safe. */
 public final class Links implements AutoCloseable {
+    /** SQLite reports such a function as a malformed schema, with the code of corruption. */
+    private static final String NOT_DETERMINISTIC = "non-deterministic functions prohibited";
+
     private final MachineContext context;
+    private final DatabaseOptions options;
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
 
     /** The latest corruption or I/O error; null if there was none. */
     private volatile @Nullable UncheckedIOException breakdown;
 
     public Links(MachineContext context) {
+        this(context, DatabaseOptions.DEFAULT);
+    }
+
+    public Links(MachineContext context, DatabaseOptions options) {
         NativeLibrary.require();
         this.context = context;
+        this.options = options;
     }
 
     public Link openForWriting(Path file) {
-        return open(file.toUri().toASCIIString(), /* isReadOnly= */ false);
+        return extended(open(file.toUri().toASCIIString(), /* isReadOnly= */ false));
     }
 
-    /** Like {@link #openForWriting}, but the driver runs no extra query after each insert. */
+    /** Like {@link #openForWriting}, without the {@link Extensions} and the driver's extra query after each insert. */
     public Link openWithoutGeneratedKeys(Path file) {
-        Properties properties = new Properties();
-        properties.setProperty("jdbc.get_generated_keys", "false"); // older drivers have no setter
-        return open(file.toUri().toASCIIString(), new SQLiteConfig(properties));
+        Map<String, String> properties = Map.of("jdbc.get_generated_keys", "false"); // older drivers have no setter
+        return open(file.toUri().toASCIIString(), options.newConfig(properties));
     }
 
     public Link openForReading(Path file) {
-        return open(file.toUri().toASCIIString(), /* isReadOnly= */ true);
+        return extended(open(file.toUri().toASCIIString(), /* isReadOnly= */ true));
     }
 
     /** Opens a file that nothing writes, without creating SQLite's companion files. */
     public Link openCopy(Path file) {
-        return open(file.toUri().toASCIIString() + "?immutable=1", /* isReadOnly= */ true);
+        return extended(open(file.toUri().toASCIIString() + "?immutable=1", /* isReadOnly= */ true));
     }
 
+    /** Opens an empty database, without the {@link Extensions}. */
     public Link openInMemory() {
         return open(":memory:", /* isReadOnly= */ false);
     }
 
     public Link open(String location, boolean isReadOnly) {
-        SQLiteConfig config = new SQLiteConfig();
+        SQLiteConfig config = options.newConfig(Map.of());
         config.setReadOnly(isReadOnly);
         return open(location, config);
+    }
+
+    private Link extended(Link link) {
+        try {
+            options.extensions().defineOn(link);
+            return link;
+        } catch (RuntimeException | Error e) {
+            Link.closeQuietly(link);
+            throw e;
+        }
     }
 
     private Link open(String location, SQLiteConfig config) {
@@ -76,6 +95,12 @@ public final class Links implements AutoCloseable {
 
     /** Returns the exception for a failure of this member's database, and reports corruption to the member. */
     public UncheckedIOException failure(SQLException cause) {
+        if (Fault.of(cause) == Fault.CORRUPTION
+                && String.valueOf(cause.getMessage()).contains(NOT_DETERMINISTIC)) {
+            String message = "An index or a generated column calls a function that is declared with function(). Declare"
+                    + " it with deterministicFunction(): " + cause.getMessage();
+            return new UncheckedIOException(message, new IOException(cause));
+        }
         if (Fault.of(cause) == Fault.CORRUPTION) {
             return corruption(cause);
         }

@@ -1,10 +1,12 @@
 package dev.pando.sqlite.internal.connection;
 
+import dev.pando.sqlite.internal.sql.SqlText;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,8 @@ public abstract class SqlFunction extends Function {
     public static final int ANY_ARGUMENTS = -1;
     public static final int MAX_RANDOM_BYTES = 1 << 24;
 
+    private static final byte[] NO_BYTES = {};
+
     public static int arityOf(String timeFunction) {
         return timeFunction.equals("timediff") ? 2 : ANY_ARGUMENTS;
     }
@@ -53,7 +57,8 @@ public abstract class SqlFunction extends Function {
     }
 
     public static @Nullable Object call(Link link, String name, @Nullable Object[] arguments) {
-        String sql = "SELECT " + name + "(" + String.join(",", Collections.nCopies(arguments.length, "?")) + ")";
+        String sql = "SELECT " + SqlText.quote(name) + "("
+                + String.join(",", Collections.nCopies(arguments.length, "?")) + ")";
         return link.query(sql, row -> Optional.ofNullable(row.getObject(1)), arguments)
                 .get(0)
                 .orElse(null);
@@ -70,6 +75,29 @@ public abstract class SqlFunction extends Function {
             arguments.add(argument(i));
         }
         return arguments;
+    }
+
+    /** Like {@link #arguments}, but a blob stays a blob. */
+    protected final List<@Nullable Object> exactArguments() throws SQLException {
+        List<@Nullable Object> arguments = new ArrayList<>();
+        for (int i = 0; i < args(); i++) {
+            arguments.add(value_type(i) == Codes.SQLITE_BLOB ? bytesAt(i) : argument(i));
+        }
+        return arguments;
+    }
+
+    /** Returns the bytes of a blob or a text. The driver returns null for an empty one. */
+    protected final byte[] bytesAt(int position) throws SQLException {
+        return Objects.requireNonNullElse(value_blob(position), NO_BYTES);
+    }
+
+    /** Defines this function on a connection. */
+    public final void defineOn(Link link, String name, int arity, int flags) {
+        try {
+            create(link.connection, name, this, arity, flags);
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
     }
 
     /** Converts a blob to text, as the time functions do. */

@@ -59,6 +59,12 @@ public interface Backend {
 
     default void set(Setting setting, boolean isOn) {}
 
+    /** Handles a {@code PRAGMA foreign_keys} outside a transaction. */
+    default void wantForeignKeys(boolean isOn) {}
+
+    /** Handles a {@code PRAGMA optimize}. */
+    default void optimize(int mask) throws SQLException {}
+
     /** Adds a savepoint to the stack. The first has depth 0. */
     default void pushSavepoint() {}
 

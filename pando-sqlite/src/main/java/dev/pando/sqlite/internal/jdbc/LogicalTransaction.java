@@ -54,6 +54,10 @@ final class LogicalTransaction {
         this.frames = frames;
     }
 
+    boolean isOpen() {
+        return state != State.NONE;
+    }
+
     void begin() throws SQLException {
         if (state != State.NONE) {
             throw error("cannot start a transaction within a transaction");

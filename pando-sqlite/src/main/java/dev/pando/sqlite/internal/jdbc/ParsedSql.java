@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One classified statement.
  *
  * @param text what SQLite compiles, which may be a replacement for the handler's SQL
- * @param argument the name of a savepoint or a setting; otherwise empty
+ * @param argument the name of a savepoint or a setting, or a pragma's mask; otherwise empty
  * @param names the words and quoted names in a write, and any table of FTS5 options that it changes, in upper case
  * @param objection why no handler may run the statement; null if it is allowed
  */
@@ -39,6 +39,11 @@ public record ParsedSql(
         ROLLBACK_TO,
         SWITCH_ON,
         SWITCH_OFF,
+        /** {@code PRAGMA foreign_keys}. */
+        KEYS_ON,
+        KEYS_OFF,
+        /** {@code PRAGMA optimize}, with its mask as the argument. */
+        OPTIMIZE,
         IGNORED
     }
 
@@ -61,5 +66,15 @@ public record ParsedSql(
 
     public boolean isDml() {
         return kind == Kind.INSERT || kind == Kind.UPDATE_OR_DELETE;
+    }
+
+    /** Returns whether the statement begins with a keyword. */
+    public boolean hasVerb(String verb) {
+        return text.regionMatches(true, 0, verb, 0, verb.length());
+    }
+
+    /** Returns whether the statement is a {@code CREATE TABLE AS}. */
+    public boolean copiesIntoNewTable() {
+        return hasVerb("CREATE") && names.contains("TABLE") && (names.contains("SELECT") || names.contains("VALUES"));
     }
 }

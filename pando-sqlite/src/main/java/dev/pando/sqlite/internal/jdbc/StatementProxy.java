@@ -129,6 +129,15 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             case ROLLBACK_TO -> transaction.rollBackTo(argument);
             case SWITCH_ON -> backend.set(Setting.valueOf(argument), true);
             case SWITCH_OFF -> backend.set(Setting.valueOf(argument), false);
+            case KEYS_ON, KEYS_OFF -> {
+                if (!transaction.isOpen()) { // as in SQLite
+                    backend.wantForeignKeys(statement.parsed.kind() == ParsedSql.Kind.KEYS_ON);
+                }
+            }
+            case OPTIMIZE -> {
+                transaction.beforeWrite();
+                backend.optimize(Integer.decode(argument));
+            }
             case IGNORED -> {}
         }
         return new Backend.Result(null, 0);

@@ -15,7 +15,6 @@ import java.util.zip.CRC32;
 /** A migration in SQL, as a schema tool or the {@code sqlite3} shell has written it. Immutable. */
 public final class Script implements MigrationCode {
     private static final Set<String> ON = Set.of("ON", "1", "TRUE", "YES");
-    private static final int MAX_QUOTED_CHARS = 120;
 
     public final String sql;
 
@@ -52,7 +51,7 @@ public final class Script implements MigrationCode {
                 Control.of(tokens).beginsOrEnds() || tokens.get(0).equals("ATTACH");
         if (isUnsupported && !isRedundant(tokens)) {
             throw new IllegalArgumentException("A script is one transaction on one database, so it cannot run "
-                    + quote(String.join(" ", tokens)) + ". Remove or correct that statement.");
+                    + SqlText.excerpt(String.join(" ", tokens)) + ". Remove or correct that statement.");
         }
     }
 
@@ -93,11 +92,6 @@ public final class Script implements MigrationCode {
 
     /** Adds the start of the failed statement to an error. */
     public static SQLException located(SQLException error, String statement) {
-        return new SQLException(error.getMessage() + " in " + quote(statement), error);
-    }
-
-    private static String quote(String statement) {
-        String line = statement.replaceAll("(?m)^[ \\t]*--.*", "").strip().replaceAll("\\s+", " ");
-        return "\"" + (line.length() > MAX_QUOTED_CHARS ? line.substring(0, MAX_QUOTED_CHARS) + "..." : line) + "\"";
+        return new SQLException(error.getMessage() + " in " + SqlText.excerpt(statement), error);
     }
 }

@@ -130,7 +130,7 @@ final class Writer {
             link.run("ROLLBACK");
         }
         if (session.mayHaveChangedSchema()) {
-            link.set("writable_schema = RESET");
+            link.reloadSchema();
         }
     }
 }

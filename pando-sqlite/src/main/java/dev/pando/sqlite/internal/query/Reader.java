@@ -18,7 +18,11 @@ public final class Reader {
 
     private boolean isPinned;
 
-    Reader(Link link, Function<String, ParsedSql> parser) {
+    /** The writer's {@link Link#schemaReloads} when this connection was opened. */
+    final long openedAtReloads;
+
+    Reader(Link link, Function<String, ParsedSql> parser, long openedAtReloads) {
+        this.openedAtReloads = openedAtReloads;
         this.link = link;
         this.statements = new StatementPool(link.connection, parser, MAX_IDLE_SQL_CHARS);
         // SQLite also rolls back by itself, for example if a query finds no disk space for its sort.

@@ -35,6 +35,7 @@ public final class Readers {
 
     private final Links links;
     private final Path file;
+    private final Link writer;
     private final Function<String, ParsedSql> parser;
     private final Deque<Reader> idle = new LinkedBlockingDeque<>(MAX_IDLE);
 
@@ -45,6 +46,7 @@ public final class Readers {
     public Readers(Links links, Path file, Link writer, Function<String, ParsedSql> parser) {
         this.links = links;
         this.file = file;
+        this.writer = writer;
         this.parser = parser;
         writer.onCommit(this::endVersion);
     }
@@ -76,7 +78,18 @@ public final class Readers {
     }
 
     private Reader open() {
-        return new Reader(links.openForReading(file), parser);
+        return new Reader(links.openForReading(file), parser, writer.schemaReloads());
+    }
+
+    /** Closes the idle connections that may have outdated statistics, and returns one that has not. */
+    private Reader takeOrOpen() {
+        for (Reader pooled = idle.pollFirst(); pooled != null; pooled = idle.pollFirst()) {
+            if (pooled.openedAtReloads == writer.schemaReloads()) {
+                return pooled;
+            }
+            Link.closeQuietly(pooled.link);
+        }
+        return open();
     }
 
     private static Reader pinned(Reader reader) {
@@ -112,8 +125,7 @@ public final class Readers {
         void addRead() {
             int readsWithNewOne = holders.get();
             if (readerCount < Math.min(readsWithNewOne, MAX_PER_VERSION)) {
-                Reader pooled = idle.pollFirst();
-                free.addLast(pinned(pooled == null ? open() : pooled));
+                free.addLast(pinned(takeOrOpen()));
                 readerCount++;
             }
             holders.incrementAndGet();

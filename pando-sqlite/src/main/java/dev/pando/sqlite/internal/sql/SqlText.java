@@ -15,6 +15,7 @@ import java.util.function.Predicate;
  */
 public final class SqlText {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
+    private static final int MAX_EXCERPT_CHARS = 120;
 
     private SqlText() {}
 
@@ -55,6 +56,12 @@ public final class SqlText {
 
     public static String quote(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    /** Returns the start of a statement for a message, on one line and in quotes. */
+    public static String excerpt(String statement) {
+        String line = statement.replaceAll("(?m)^[ \\t]*--.*", "").strip().replaceAll("\\s+", " ");
+        return "\"" + (line.length() > MAX_EXCERPT_CHARS ? line.substring(0, MAX_EXCERPT_CHARS) + "..." : line) + "\"";
     }
 
     /** Returns the statements that are not empty, without their final semicolons. */

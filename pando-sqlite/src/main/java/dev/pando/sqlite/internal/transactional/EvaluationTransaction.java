@@ -40,7 +40,7 @@ final class EvaluationTransaction {
 
     EvaluationTransaction(WriteEngine engine) {
         this.engine = engine;
-        this.rowChecks = new RowChecks(engine.link, engine.functions);
+        this.rowChecks = new RowChecks(engine);
         try {
             engine.link.interruptWhen(STEPS_PER_LIMIT_CHECK, () -> recorder != null && recorder.shouldInterrupt());
         } catch (SQLException e) {
@@ -52,9 +52,11 @@ final class EvaluationTransaction {
         return isOpen;
     }
 
-    byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
+    byte[] evaluate(Attempt attempt, ForeignKeyCheck keyCheck, EffectStore.Update<Connection> handler)
+            throws Exception {
         byte[] changes = run(
                 attempt,
+                keyCheck,
                 /* isReadOnly= */ false,
                 (recording, connections) -> {
                     HandlerScope.run(connections, connection -> {
@@ -73,18 +75,22 @@ final class EvaluationTransaction {
         return changes;
     }
 
-    <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
-        T result =
-                run(attempt, /* isReadOnly= */ true, (recording, connections) -> HandlerScope.run(connections, lookup));
+    <T> T inspect(Attempt attempt, ForeignKeyCheck keyCheck, EffectStore.Lookup<Connection, T> lookup)
+            throws Exception {
+        T result = run(
+                attempt,
+                keyCheck,
+                /* isReadOnly= */ true,
+                (recording, connections) -> HandlerScope.run(connections, lookup));
         isIntact = true;
         attempt.checkLimits(0);
         return result;
     }
 
-    private <T> T run(Attempt attempt, boolean isReadOnly, Work<T> work) throws Exception {
+    private <T> T run(Attempt attempt, ForeignKeyCheck keyCheck, boolean isReadOnly, Work<T> work) throws Exception {
         engine.link.links.requireIntact();
         beginHandler();
-        Recorder recording = new Recorder(engine, rowChecks, attempt, isReadOnly, this::beginHandler);
+        Recorder recording = new Recorder(engine, rowChecks, keyCheck, attempt, isReadOnly, this::beginHandler);
         Connections connections = new Connections(recording, engine.pool);
         T result;
         recorder = recording;
@@ -105,13 +111,12 @@ final class EvaluationTransaction {
         if (!isOpen) {
             engine.scratch.lock();
             isOpen = true;
-            engine.link.connection.addUpdateListener(rowChecks);
             engine.begin();
         } else if (!isIntact || !engine.isInTransaction()) {
             isIntact = false;
             engine.rollBack();
             engine.begin();
-            evaluated.forEach(earlier -> engine.replay(earlier.changes, earlier.dateMs));
+            evaluated.forEach(earlier -> engine.replayer.replay(earlier.changes, earlier.dateMs));
         }
         isIntact = false;
         engine.control("SAVEPOINT pando_handler");
@@ -126,7 +131,7 @@ final class EvaluationTransaction {
 
     private void endHandler() {
         engine.control("RELEASE pando_handler");
-        engine.useSettings(0);
+        engine.resetSettings();
     }
 
     void rollBack() {
@@ -134,7 +139,6 @@ final class EvaluationTransaction {
             isIntact = false;
             evaluated.clear();
             engine.rollBack();
-            engine.link.connection.removeUpdateListener(rowChecks);
             engine.scratch.unlock();
             isOpen = false;
         }

@@ -31,6 +31,11 @@ final class ImportedFile {
         if (file.toFile().length() == 0) {
             return;
         }
+        try (Link imported = links.openForWriting(file)) {
+            if (!isOfPando(imported)) {
+                MissingNames.requireNone(imported);
+            }
+        }
         Path copy = Path.of(file + "-vacuum");
         try {
             Files.deleteIfExists(copy);
@@ -53,7 +58,7 @@ final class ImportedFile {
         Map<String, Range> rowIds;
         try (Link source = links.openForWriting(file)) {
             boolean shrinks = source.count("PRAGMA auto_vacuum") != 0;
-            if (shrinks && source.count("SELECT count(*) FROM sqlite_schema WHERE name = 'pando_records'") > 0) {
+            if (shrinks && isOfPando(source)) {
                 return false; // a checkpoint
             }
             rowIds = rowIdsOf(source);
@@ -68,11 +73,15 @@ final class ImportedFile {
             if (Fault.of(e).isOfMember()) {
                 throw links.failure(e);
             }
-            return false; // for example, an index needs a collation of the old application
+            return false; // for example, release 0.6 has imported an index whose collation is missing
         }
         try (Link rewritten = links.openCopy(copy)) {
             return rowIdsOf(rewritten).equals(rowIds);
         }
+    }
+
+    private static boolean isOfPando(Link link) {
+        return link.count("SELECT count(*) FROM sqlite_schema WHERE name = 'pando_records'") > 0;
     }
 
     private static Map<String, Range> rowIdsOf(Link link) {

@@ -1,18 +1,18 @@
 package dev.pando.sqlite.internal.transactional;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.store.Attempt;
-import dev.pando.sqlite.internal.connection.Fault;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import dev.pando.sqlite.internal.migration.MigrationCode;
 import dev.pando.sqlite.internal.migration.Script;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -21,15 +21,16 @@ import java.util.random.RandomGenerator;
 /**
  * Evaluates one migration, and leaves the database unchanged. Runs on the state machine thread.
  *
- * <p>SQLite cannot switch foreign keys within a transaction. They are normally off, or dropping a table in order to
- * rebuild it would delete the rows that refer to it. A script that rebuilds nothing has them on if it asks for that, or
- * if it would otherwise leave rows without a parent. Its deletions then cascade.
+ * <p>SQLite cannot switch foreign keys within a transaction, but a script may do so, and dropping a table in order to
+ * rebuild it must never delete the rows that refer to it. So the migration is tried with one setting, and then with the
+ * other. The {@link ForeignKeyCheck} accepts only a run in which each statement has had its intended outcome.
  */
 final class MigrationRun implements Attempt {
     /** Every member holds a few copies of the changes in its heap. */
     private static final int MAX_MEBIBYTES = 64;
 
     private final RecordedDatabase database;
+    private final int protocolLevel;
     private final long dateMs;
     private final RandomGenerator random;
     private final BooleanSupplier isCancelled;
@@ -39,41 +40,97 @@ final class MigrationRun implements Attempt {
     /** The tables in which the migration has left rows without a parent. */
     private final Set<String> violating = new TreeSet<>();
 
-    MigrationRun(RecordedDatabase database, long dateMs, RandomGenerator random, BooleanSupplier isCancelled) {
+    private MigrationRun(
+            RecordedDatabase database,
+            int protocolLevel,
+            long dateMs,
+            RandomGenerator random,
+            BooleanSupplier isCancelled) {
         this.database = database;
+        this.protocolLevel = protocolLevel;
         this.dateMs = dateMs;
         this.random = random;
         this.isCancelled = isCancelled;
     }
 
+    static MigrationRun of(RecordedDatabase database, Attempt leader) {
+        return new MigrationRun(
+                database, leader.protocolLevel(), leader.dateMs(), leader.random(), leader::isCancelled);
+    }
+
+    /** Returns a run whose effect no other member applies. */
+    static MigrationRun outsideLog(RecordedDatabase database, RandomGenerator random) {
+        return new MigrationRun(
+                database, FeatureLevel.CHECKED_EFFECTS, System.currentTimeMillis(), random, () -> false);
+    }
+
     MigrationEffect evaluate(int version, DeclaredMigration migration, int targetVersion) throws Exception {
-        byte[] statements = recordStatements(migration.code());
+        MigrationCode code = migration.code();
+        byte[] statements = protocolLevel >= FeatureLevel.CHECKED_EFFECTS ? record(code) : recordAtLevel5(code);
         return new MigrationEffect(MigrationHistory.Row.of(version, migration), targetVersion, dateMs, statements);
     }
 
-    /** Runs a migration with foreign keys off, on, or first off and then on, as the class comment describes. */
-    private byte[] recordStatements(MigrationCode code) throws Exception {
-        if (!database.enforcesForeignKeys) {
-            return database.evaluateAlone(this, connection -> run(code, connection));
-        }
-        boolean isFirst = !MigrationHistory.hasApplicationTables(database.link);
-        boolean mayCascade = code instanceof Script script && script.allowsForeignKeys;
-        boolean mustCascade = mayCascade && ((Script) code).turnsForeignKeysOn;
-        if (!mustCascade) {
-            byte[] statements = database.evaluateAlone(this, connection -> runAndCheck(code, connection));
-            if (violating.isEmpty() || isFirst) { // like an import, a dump may bring violations with it
-                return statements;
-            }
-        }
-        if (!mayCascade) {
-            throw new SQLException("It violates a foreign key of " + violating + ". Delete those rows too, because"
-                    + " deletions cascade only in a script that leaves foreign keys on, and drops or renames no table");
+    /** Tries the likelier setting first. If both fail, the run without foreign keys has the clearer error. */
+    private byte[] record(MigrationCode code) throws Exception {
+        boolean isDeclaredOn = database.options.enforcesForeignKeys();
+        boolean startsWithKeys = code instanceof Script script
+                ? script.allowsForeignKeys && (isDeclaredOn || script.turnsForeignKeysOn)
+                : isDeclaredOn;
+        if (startsWithKeys) {
+            Optional<byte[]> statements = tryWithKeys(code);
+            return statements.isPresent() ? statements.get() : recordWithoutKeys(code);
         }
         try {
-            return database.evaluate(this, connection -> run(code, connection));
-        } finally {
-            database.rollBack();
+            return recordWithoutKeys(code);
+        } catch (CommandRejectedException e) {
+            return tryWithKeys(code).orElseThrow(() -> e);
         }
+    }
+
+    private Optional<byte[]> tryWithKeys(MigrationCode code) {
+        checkLimits(0);
+        try {
+            return Optional.of(recordWithKeys(code));
+        } catch (Exception e) {
+            checkLimits(0);
+            return Optional.empty();
+        }
+    }
+
+    /** As release 0.6 does, turns foreign keys on only for a script that asks for that, or would leave orphans. */
+    private byte[] recordAtLevel5(MigrationCode code) throws Exception {
+        if (!database.options.enforcesForeignKeys() || !(code instanceof Script script && script.allowsForeignKeys)) {
+            return recordWithoutKeys(code);
+        }
+        if (script.turnsForeignKeysOn) {
+            return recordWithKeys(code);
+        }
+        try {
+            return recordWithoutKeys(code);
+        } catch (SQLException e) {
+            if (violating.isEmpty()) {
+                throw e;
+            }
+            return recordWithKeys(code);
+        }
+    }
+
+    private byte[] recordWithKeys(MigrationCode code) throws Exception {
+        return database.evaluateAlone(this, /* hasForeignKeys= */ true, connection -> run(code, connection));
+    }
+
+    private byte[] recordWithoutKeys(MigrationCode code) throws Exception {
+        boolean isFirst = !MigrationHistory.hasApplicationTables(database.link);
+        if (!database.options.enforcesForeignKeys() || isFirst) { // like an import, a dump may bring violations with it
+            return database.evaluateAlone(this, /* hasForeignKeys= */ false, connection -> run(code, connection));
+        }
+        byte[] statements =
+                database.evaluateAlone(this, /* hasForeignKeys= */ false, connection -> runAndCheck(code, connection));
+        if (!violating.isEmpty()) {
+            throw new SQLException("It violates a foreign key of " + violating + ". Delete those rows too, because"
+                    + " nothing cascades while foreign keys are off, or when a table is dropped");
+        }
+        return statements;
     }
 
     /**
@@ -100,16 +157,7 @@ final class MigrationRun implements Attempt {
         Map<String, Long> counts = new HashMap<>();
         for (String table :
                 link.query("SELECT name FROM sqlite_schema WHERE type = 'table'", row -> row.getString(1))) {
-            try (PreparedStatement check =
-                    link.connection.prepareStatement("SELECT count(*) FROM pragma_foreign_key_check(?)")) {
-                check.setString(1, table);
-                counts.put(table, check.executeQuery().getLong(1));
-            } catch (SQLException e) {
-                // SQLite cannot check a key whose parent columns are not unique. A later migration may correct that.
-                if (Fault.of(e) != Fault.DATA) {
-                    throw link.links.failure(e);
-                }
-            }
+            counts.put(table, ForeignKeyCheck.countOrphans(link, table));
         }
         return counts;
     }
@@ -124,6 +172,11 @@ final class MigrationRun implements Attempt {
                 statement.executeUpdate(drop);
             }
         }
+    }
+
+    @Override
+    public int protocolLevel() {
+        return protocolLevel;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.pando.sqlite.internal.transactional;
 
 import dev.pando.MachineContext;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
@@ -41,10 +42,10 @@ final class Preview implements AutoCloseable {
     /** Why the first remaining migration has failed; null if it has not. */
     private @Nullable Throwable failure;
 
-    Preview(MachineContext context, NavigableMap<Integer, DeclaredMigration> declared, boolean enforcesForeignKeys) {
+    Preview(MachineContext context, NavigableMap<Integer, DeclaredMigration> declared, DatabaseOptions options) {
         directory = context.directory();
         deleteFiles(directory); // an imported directory may have those of another member
-        database = new RecordedDatabase(context, DatabaseFiles.PREVIEW, enforcesForeignKeys);
+        database = new RecordedDatabase(context, DatabaseFiles.PREVIEW, options);
         history = new MigrationHistory(database.link);
         remaining = new TreeMap<>(declared);
     }
@@ -124,7 +125,7 @@ final class Preview implements AutoCloseable {
     private void runWhile(Predicate<Map.Entry<Integer, DeclaredMigration>> isWanted) {
         while (failure == null && !remaining.isEmpty() && isWanted.test(remaining.firstEntry())) {
             int version = remaining.firstKey();
-            MigrationRun run = new MigrationRun(database, System.currentTimeMillis(), random, () -> false);
+            MigrationRun run = MigrationRun.outsideLog(database, random);
             MigrationEffect effect;
             try {
                 effect = run.evaluate(version, remaining.firstEntry().getValue(), version);

@@ -33,8 +33,11 @@ public class QueryBackend implements Backend {
     @Override
     public <T> T read(Backend.Call<T> call) throws SQLException {
         try {
-            return call.run();
+            T result = call.run();
+            link.checkCollations();
+            return result;
         } catch (SQLException e) {
+            link.takeCollationFailure();
             requireCatchable(e);
             throw e;
         }

@@ -2,12 +2,14 @@ package dev.pando.sqlite.internal.transactional;
 
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.Links;
 import dev.pando.sqlite.internal.files.Checkpoints;
@@ -33,8 +35,7 @@ final class RecordedDatabase implements AutoCloseable {
     /** The writing connection. What runs directly on it is neither checked nor recorded. */
     final Link link;
 
-    /** Whether this release evaluates commands with foreign keys on. Applied changes bring their own setting. */
-    final boolean enforcesForeignKeys;
+    final DatabaseOptions options;
 
     /** Separate from the writer's, so that an I/O error in a query or a checkpoint fails only that. */
     private final Links readerLinks;
@@ -45,33 +46,36 @@ final class RecordedDatabase implements AutoCloseable {
     private final Readers readers;
     private final Checkpoints checkpoints;
 
-    RecordedDatabase(MachineContext context, String fileName, boolean enforcesForeignKeys) {
-        this.enforcesForeignKeys = enforcesForeignKeys;
+    /** Whether the last applied writes had no checksums. Once others have, a checkpoint ends the replay of those. */
+    private boolean hasUncheckedWrites;
+
+    private boolean wantsCheckpoint;
+
+    RecordedDatabase(MachineContext context, String fileName, DatabaseOptions options) {
+        this.options = options;
         Path file = context.directory().resolve(fileName);
-        Links writerLinks = new Links(context);
+        Links writerLinks = new Links(context, options);
         context.closeIfFactoryFails(writerLinks);
         ImportedFile.prepare(writerLinks, file);
-        engine = new WriteEngine(writerLinks, file);
+        engine = new WriteEngine(writerLinks, file, options);
         link = engine.link;
         batch = new EvaluationTransaction(engine);
-        readerLinks = new Links(context);
+        readerLinks = new Links(context, options);
         readers = new Readers(readerLinks, file, link, SqlClassifier::classify);
         checkpoints = new Checkpoints(readerLinks, file, link);
         records = new RecordTable(link, this::beginApplying);
     }
 
     byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
-        commitApplied();
-        useForeignKeys(enforcesForeignKeys);
-        return batch.evaluate(attempt, handler);
+        beforeEvaluation(attempt, options.enforcesForeignKeys());
+        return batch.evaluate(attempt, newKeyCheck(/* isMigration= */ false), handler);
     }
 
     <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
-        commitApplied();
-        useForeignKeys(enforcesForeignKeys);
+        beforeEvaluation(attempt, options.enforcesForeignKeys());
         boolean isAlone = !batch.isOpen();
         try {
-            return batch.inspect(attempt, lookup);
+            return batch.inspect(attempt, newKeyCheck(/* isMigration= */ false), lookup);
         } finally {
             if (isAlone) {
                 batch.rollBack();
@@ -79,15 +83,35 @@ final class RecordedDatabase implements AutoCloseable {
         }
     }
 
-    /** Evaluates work with foreign keys off, and rolls it back. */
-    byte[] evaluateAlone(Attempt attempt, EffectStore.Update<Connection> work) throws Exception {
+    /** Evaluates a migration, and rolls it back. */
+    byte[] evaluateAlone(Attempt attempt, boolean hasForeignKeys, EffectStore.Update<Connection> work)
+            throws Exception {
         requireNoEvaluation();
-        commitApplied();
-        useForeignKeys(false);
+        beforeEvaluation(attempt, hasForeignKeys);
         try {
-            return batch.evaluate(attempt, work);
+            return batch.evaluate(attempt, newKeyCheck(/* isMigration= */ true), work);
         } finally {
             batch.rollBack();
+        }
+    }
+
+    private void beforeEvaluation(Attempt attempt, boolean hasForeignKeys) {
+        commitApplied();
+        if (attempt.protocolLevel() >= FeatureLevel.CHECKED_EFFECTS) {
+            startChecking();
+        }
+        useForeignKeys(hasForeignKeys);
+    }
+
+    private ForeignKeyCheck newKeyCheck(boolean isMigration) {
+        return new ForeignKeyCheck(engine, options.enforcesForeignKeys(), isMigration);
+    }
+
+    private void startChecking() {
+        if (!engine.isChecking()) {
+            requireNoEvaluation();
+            commitApplied();
+            engine.startChecking();
         }
     }
 
@@ -97,9 +121,28 @@ final class RecordedDatabase implements AutoCloseable {
     }
 
     void apply(byte[] changes, long dateMs) {
-        useForeignKeys(new ChangesReader(changes).hasForeignKeys());
+        ChangesReader header = new ChangesReader(changes);
+        if (header.code() != null) {
+            startChecking();
+            wantsCheckpoint |= hasUncheckedWrites;
+            hasUncheckedWrites = false;
+        } else {
+            hasUncheckedWrites |= changes.length > 0;
+        }
+        useForeignKeys(header.hasForeignKeys());
         beginApplying();
-        engine.replay(changes, dateMs);
+        engine.replayer.replay(changes, dateMs);
+    }
+
+    void requestCheckpoint() {
+        wantsCheckpoint = true;
+    }
+
+    /** See {@link EffectStore#takeCheckpointRequest}. */
+    boolean takeCheckpointRequest() {
+        boolean isWanted = wantsCheckpoint;
+        wantsCheckpoint = false;
+        return isWanted;
     }
 
     /** Applies and commits the changes of a migration, which may be empty. */

@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.transactional;
 
+import dev.pando.CommandRejectedException;
 import dev.pando.MachineContext;
 import dev.pando.service.store.Attempt;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
@@ -43,7 +44,7 @@ final class RecordedMigrations implements AutoCloseable {
         history = new MigrationHistory(database.link);
         chunks = new MigrationChunks(database.link);
         if (isImported || history.isInitializing() || history.last() < declared.lastKey()) {
-            Preview scratch = new Preview(context, declared, database.enforcesForeignKeys);
+            Preview scratch = new Preview(context, declared, database.options);
             if (isImported) {
                 adoptImport(importedAt, scratch);
             }
@@ -65,7 +66,7 @@ final class RecordedMigrations implements AutoCloseable {
     private void migrateImport() {
         RandomGenerator random = new SecureRandom();
         while (next.isPresent()) {
-            MigrationRun run = new MigrationRun(database, System.currentTimeMillis(), random, () -> false);
+            MigrationRun run = MigrationRun.outsideLog(database, random);
             MigrationEffect effect = evaluateWhole(run, declared.lastKey());
             applyWhole(effect);
         }
@@ -97,7 +98,7 @@ final class RecordedMigrations implements AutoCloseable {
     /** Returns the next chunk of the next migration. */
     byte[] evaluate(Attempt attempt, int targetVersion) {
         if (!chunks.isPartlySent()) {
-            MigrationRun run = new MigrationRun(database, attempt.dateMs(), attempt.random(), attempt::isCancelled);
+            MigrationRun run = MigrationRun.of(database, attempt);
             MigrationEffect effect = evaluateWhole(run, targetVersion);
             chunks.startSending(effect.encode());
         }
@@ -119,7 +120,8 @@ final class RecordedMigrations implements AutoCloseable {
         try {
             return run.evaluate(version, migration, lastDue);
         } catch (Exception e) {
-            String reason = e instanceof SQLException ? e.getMessage() : e.toString();
+            boolean isExplained = e instanceof SQLException || e instanceof CommandRejectedException;
+            String reason = isExplained ? e.getMessage() : e.toString();
             throw new IllegalStateException(migration.describe(version) + ": " + reason, e);
         }
     }
@@ -131,6 +133,9 @@ final class RecordedMigrations implements AutoCloseable {
 
     private void applyWhole(MigrationEffect effect) {
         database.applyAlone(effect.statements(), effect.dateMs());
+        if (!history.isInitializing()) {
+            database.requestCheckpoint(); // a later driver may not repeat the migration exactly
+        }
         history.add(effect.row(), effect.row().version() < effect.targetVersion());
         next = history.firstMissing(declared);
         closeUnneededPreview();

@@ -10,6 +10,7 @@ import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.store.StoreProvider;
 import dev.pando.sqlite.internal.changes.Changes;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
     private final RecordedMigrations migrations;
 
     public record Provider(
-            NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt, boolean enforcesForeignKeys)
+            NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt, DatabaseOptions options)
             implements StoreProvider<Connection, Connection> {
         @Override
         public int lastMigration() {
@@ -35,7 +36,7 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
         @Override
         public RecordedStore open(MachineContext context) {
             DatabaseFiles.requireOwnFiles(context);
-            RecordedDatabase database = new RecordedDatabase(context, DatabaseFiles.DATA, enforcesForeignKeys);
+            RecordedDatabase database = new RecordedDatabase(context, DatabaseFiles.DATA, options);
             RecordedMigrations migrations = new RecordedMigrations(context, database, declared, importedAt);
             return new RecordedStore(database, migrations);
         }
@@ -84,6 +85,16 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
             database.apply(changes, dateMs);
             migrations.dataChanged();
         }
+    }
+
+    @Override
+    public boolean hasCostlyReplay() {
+        return true;
+    }
+
+    @Override
+    public boolean takeCheckpointRequest() {
+        return database.takeCheckpointRequest();
     }
 
     @Override

@@ -34,6 +34,7 @@ final class Recorder extends QueryBackend {
 
     private final WriteEngine engine;
     private final RowChecks rowChecks;
+    private final ForeignKeyCheck keyCheck;
     private final Attempt attempt;
     private final boolean isReadOnly;
 
@@ -54,20 +55,30 @@ final class Recorder extends QueryBackend {
     /** Whether a write may have violated a deferred constraint. */
     private boolean mayHaveDeferred;
 
-    Recorder(WriteEngine engine, RowChecks rowChecks, Attempt attempt, boolean isReadOnly, Runnable restart) {
+    /** Whether a write without a savepoint has failed. Undoing that is slow, so later writes get a savepoint. */
+    private boolean hasReplayed;
+
+    Recorder(
+            WriteEngine engine,
+            RowChecks rowChecks,
+            ForeignKeyCheck keyCheck,
+            Attempt attempt,
+            boolean isReadOnly,
+            Runnable restart) {
         super(engine.link);
         this.engine = engine;
         this.rowChecks = rowChecks;
+        this.keyCheck = keyCheck;
         this.attempt = attempt;
         this.isReadOnly = isReadOnly;
         this.restart = restart;
-        this.changes = new Changes(engine.hasForeignKeys());
+        this.changes = new Changes(engine.hasForeignKeys(), engine.isChecking() ? engine.code : null);
         this.ofReads = new Inputs(attempt::random);
     }
 
     /** Returns whether SQLite should interrupt what it is running. The store's own statements always finish. */
     boolean shouldInterrupt() {
-        if (running == null) {
+        if (running == null || !engine.isInterruptible()) {
             return false;
         }
         try {
@@ -90,6 +101,7 @@ final class Recorder extends QueryBackend {
 
     @Override
     public <T> T read(Backend.Call<T> call) throws SQLException {
+        engine.beforeRead();
         engine.functions.useForRead(attempt.dateMs(), ofReads);
         engine.counters.startStatement(changedRows);
         running = ofReads;
@@ -118,26 +130,59 @@ final class Recorder extends QueryBackend {
         if (engine.hasForeignKeys()) {
             mayHaveDeferred |= facts.hasDeferredKeys() || isDeferring();
         }
-        engine.control("SAVEPOINT pando_statement");
+        ParsedSql sql = statement.parsed;
+        engine.beforeWrite(sql);
+        boolean hasWrongKeys = keyCheck.prepare(sql);
+        boolean hasSavepoint = hasWrongKeys || hasReplayed || !engine.mayBuffer(sql);
+        if (hasSavepoint) {
+            engine.control("SAVEPOINT pando_statement");
+        }
         Backend.Result result;
         try {
-            result = runAndRecord(statement, values, facts);
+            result = hasWrongKeys ? runWithWrongKeys(statement, values, facts) : runAndRecord(statement, values, facts);
         } catch (SQLException e) {
             requireCatchable(e);
-            if (statement.parsed.isDml()) {
+            if (hasWrongKeys) {
+                keyCheck.verifyFailure(sql, e);
+            }
+            if (sql.isDml()) {
                 changedRows = 0;
             }
-            if (engine.isInTransaction()) {
-                undoStatement(e, statement.parsed, facts);
-            } else {
+            if (!engine.isInTransaction()) {
                 restore();
                 rollBack.run();
+            } else if (hasSavepoint) {
+                undoStatement(e, sql, facts);
+            } else {
+                replayFromLastSavepoint();
             }
             throw e;
         }
-        engine.control("RELEASE pando_statement");
+        if (hasSavepoint) {
+            engine.control("RELEASE pando_statement");
+        }
         checkLimits();
         return result;
+    }
+
+    /** Runs a write that should have the other setting of foreign keys, and throws if that changes its outcome. */
+    private Backend.Result runWithWrongKeys(Compiled statement, List<@Nullable Object> values, SchemaFacts facts)
+            throws SQLException {
+        ParsedSql sql = statement.parsed;
+        int sizeBefore = changes.size();
+        Backend.Result result = runAndRecord(statement, values, facts);
+        Set<String> suspects = keyCheck.verify(sql, sql.isDml() ? changedRows : 0);
+        long orphans = keyCheck.countOrphans(suspects);
+        if (orphans == 0) {
+            return result;
+        }
+        engine.control("ROLLBACK TO pando_statement"); // an imported table may have had them before
+        engine.schema.undone();
+        changes.truncate(sizeBefore);
+        if (orphans > keyCheck.countOrphans(suspects)) {
+            throw keyCheck.difference(sql, "leaves rows of " + suspects + " without a parent");
+        }
+        return runAndRecord(statement, values, facts);
     }
 
     private Backend.Result runAndRecord(Compiled statement, List<@Nullable Object> values, SchemaFacts facts)
@@ -148,20 +193,35 @@ final class Recorder extends QueryBackend {
         Inputs inputs = new Inputs(attempt::random);
         engine.functions.use(attempt.dateMs(), inputs);
         engine.counters.startStatement(changedRows);
-        rowChecks.startStatement();
         WriteEngine.Outcome outcome;
         running = inputs;
         try {
-            outcome = engine.run(statement, values, /* keepsRows= */ true);
+            outcome = engine.run(statement, values, WriteEngine.Purpose.RECORD);
             rowChecks.verify(sql, engine.schema);
         } finally {
             running = null;
         }
-        changes.add(new Write(sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows()));
+        changes.add(new Write(
+                sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows(), outcome.checksum()));
         if (sql.isDml()) {
             changedRows = outcome.changedRows();
         }
         return new Backend.Result(outcome.rows(), engine.counters.totalSinceStart());
+    }
+
+    /** Undoes a failed statement that had no savepoint of its own. */
+    private void replayFromLastSavepoint() {
+        hasReplayed = true;
+        int settings = engine.settings();
+        long lastRowId = lastRowId();
+        int depth = savepoints.size() - 1;
+        engine.control(depth < 0 ? "ROLLBACK TO pando_handler" : "ROLLBACK TO pando_" + depth);
+        engine.schema.undone();
+        ChangesReader recorded = new ChangesReader(changes.toBytes());
+        recorded.skipTo(depth < 0 ? 0 : savepoints.get(depth));
+        engine.replayer.replay(recorded, changes.size(), attempt.dateMs());
+        engine.useSettings(settings);
+        engine.scratch.setLastRowId(lastRowId);
     }
 
     /**
@@ -185,10 +245,10 @@ final class Recorder extends QueryBackend {
         restart.run();
         ChangesReader recorded = new ChangesReader(changes.toBytes());
         for (int depth = 0; depth < savepoints.size(); depth++) {
-            engine.replay(recorded, savepoints.get(depth), attempt.dateMs());
+            engine.replayer.replay(recorded, savepoints.get(depth), attempt.dateMs());
             engine.control("SAVEPOINT pando_" + depth);
         }
-        engine.replay(recorded, changes.size(), attempt.dateMs());
+        engine.replayer.replay(recorded, changes.size(), attempt.dateMs());
         engine.useSettings(settings);
         engine.scratch.setLastRowId(lastRowId);
     }
@@ -200,7 +260,7 @@ final class Recorder extends QueryBackend {
 
     @Override
     public long lastRowId() {
-        return engine.lastRowId();
+        return engine.scratch.lastRowId();
     }
 
     /**
@@ -211,6 +271,29 @@ final class Recorder extends QueryBackend {
     public void set(Setting setting, boolean isOn) {
         if (isOn || setting != Setting.DEFER_FOREIGN_KEYS) {
             engine.useSettings(setting.switchedIn(engine.settings(), isOn));
+        }
+    }
+
+    @Override
+    public void wantForeignKeys(boolean isOn) {
+        keyCheck.want(isOn);
+    }
+
+    @Override
+    public void optimize(int mask) throws SQLException {
+        if (isReadOnly || !engine.isChecking()) {
+            return;
+        }
+        int settings = engine.settings();
+        try {
+            for (String sql : read(() -> Optimizer.statementsFor(engine.link, mask))) {
+                set(Setting.LIMITED_ANALYSIS, Optimizer.isLimited(mask));
+                Compiled statement = read(() -> engine.pool.take(sql));
+                write(statement, List.of(), () -> {});
+                engine.pool.release(statement); // after a failure, the end of the handler does that
+            }
+        } finally {
+            engine.useSettings(settings);
         }
     }
 
@@ -242,6 +325,7 @@ final class Recorder extends QueryBackend {
     @Override
     public void checkDeferred() throws SQLException {
         if (mayHaveDeferred) {
+            engine.beforeRead(); // the check would flush full-text indexes
             engine.scratch.checkDeferred();
         }
     }
@@ -271,7 +355,7 @@ final class Recorder extends QueryBackend {
         }
         checkDeferred();
         if (isDeferring()) {
-            engine.useSettings(0);
+            engine.resetSettings();
             checkDeferred(); // SQLite 3.49 has just forgotten the repairs that were made while deferring
         }
         if (mayHaveDeferred) {

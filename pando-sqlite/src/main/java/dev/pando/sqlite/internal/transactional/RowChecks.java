@@ -5,23 +5,22 @@ import dev.pando.sqlite.internal.connection.SqlFunction;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.sql.SqlRules;
 import dev.pando.sqlite.internal.sql.SqlText;
+import dev.pando.sqlite.internal.transactional.engine.ChangedRows;
 import dev.pando.sqlite.internal.transactional.engine.RecordedFunctions;
 import dev.pando.sqlite.internal.transactional.engine.SchemaCache;
 import dev.pando.sqlite.internal.transactional.engine.SchemaFacts;
+import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteUpdateListener;
 import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
@@ -32,7 +31,7 @@ import org.sqlite.core.DB;
  * where it is called. The word {@code now} may even come from a row. So if a write has read either, this class
  * evaluates the schema's calls on the written rows, and sees whether they read it too.
  */
-final class RowChecks implements SQLiteUpdateListener {
+final class RowChecks {
     private static final String DEFINITIONS = "SELECT o.db, t.name, o.sql, o.type = 'index',"
             + " t.sql LIKE '%without%rowid%' OR instr(lower(t.sql), '_rowid_') FROM " + SchemaFacts.OBJECTS + " o JOIN "
             + SchemaFacts.OBJECTS + " t ON t.db = o.db AND t.name = o.tbl_name COLLATE NOCASE AND t.type = 'table'"
@@ -45,8 +44,7 @@ final class RowChecks implements SQLiteUpdateListener {
     private final Link link;
     private final RecordedFunctions functions;
 
-    /** The range of the row ids that the running statement has written, by table. */
-    private final Map<String, LongSummaryStatistics> written = new HashMap<>();
+    private final ChangedRows changed;
 
     private List<StoredCall> storedCalls = List.of();
 
@@ -56,27 +54,17 @@ final class RowChecks implements SQLiteUpdateListener {
     /** A call of a time function in an index or a generated column. */
     private record StoredCall(String database, String table, boolean hasRowIds, SqlText.Group call) {}
 
-    RowChecks(Link link, RecordedFunctions functions) {
-        this.link = link;
-        this.functions = functions;
-    }
-
-    void startStatement() {
-        written.clear();
-    }
-
-    @Override
-    public void onUpdate(SQLiteUpdateListener.Type change, String database, String table, long rowId) {
-        if (change != SQLiteUpdateListener.Type.DELETE) {
-            written.computeIfAbsent(table, name -> new LongSummaryStatistics()).accept(rowId);
-        }
+    RowChecks(WriteEngine engine) {
+        this.link = engine.link;
+        this.functions = engine.functions;
+        this.changed = engine.changed;
     }
 
     /** Throws if the statement that has just run must be undone. */
     void verify(ParsedSql sql, SchemaCache cache) throws SQLException {
-        for (Map.Entry<String, LongSummaryStatistics> table : written.entrySet()) {
-            if (table.getValue().getMax() == Long.MAX_VALUE) {
-                throw new SQLException(SqlRules.highestRowId(table.getKey()));
+        for (ChangedRows.Table table : changed.tables()) {
+            if (table.rowIds.getMax() == Long.MAX_VALUE) {
+                throw new SQLException(SqlRules.highestRowId(table.name));
             }
         }
         if (!sql.isDml() && sql.names().containsAll(List.of("TABLE", "SELECT"))) {
@@ -90,13 +78,21 @@ final class RowChecks implements SQLiteUpdateListener {
             if (!suspects.contains(nameOf(stored.call))) {
                 continue;
             }
-            LongSummaryStatistics rowIds = written.get(stored.table);
+            LongSummaryStatistics rowIds = rowIdsWrittenTo(stored.table);
             if (!sql.isDml() || !stored.hasRowIds) {
                 reevaluate(stored, "");
             } else if (rowIds != null) {
                 reevaluate(stored, " WHERE _rowid_ BETWEEN " + rowIds.getMin() + " AND " + rowIds.getMax());
             }
         }
+    }
+
+    private @Nullable LongSummaryStatistics rowIdsWrittenTo(String name) {
+        return changed.tables().stream()
+                .filter(table -> table.name.equals(name) && table.rowIds.getCount() > 0)
+                .map(table -> table.rowIds)
+                .findAny()
+                .orElse(null);
     }
 
     /** {@code CREATE TABLE AS} renames duplicates of a column from {@code id:1} to {@code id:4}, and then at random. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.sqlite.Sqlite;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
@@ -68,5 +70,19 @@ final class DataSourceTest extends RecordedFixture {
                 .get());
 
         assertThat(pair.replicated(VALUES)).isEmpty();
+    }
+
+    @Test
+    void metadataOutsideAHandlerLeadsToNoOtherConnection() throws Exception {
+        try (Connection db = Sqlite.dataSource().getConnection()) {
+            DatabaseMetaData metadata = db.getMetaData();
+            ResultSet tables = metadata.getTables(null, null, "%", null);
+
+            assertThat(metadata.getConnection()).isSameAs(db);
+            assertThat(tables.getStatement()).isNull();
+            assertThat(tables.getMetaData()).isNotInstanceOf(ResultSet.class);
+            assertThat(metadata.isWrapperFor(org.sqlite.core.CoreDatabaseMetaData.class))
+                    .isFalse();
+        }
     }
 }

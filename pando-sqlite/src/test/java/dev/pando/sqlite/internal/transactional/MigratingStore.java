@@ -27,6 +27,8 @@ final class MigratingStore implements MachineContext, Attempt, AutoCloseable {
     /** The changes that this instance has applied. */
     final List<byte[]> log = new ArrayList<>();
 
+    int protocolLevel = 6;
+
     private final Path directory;
     private final int lastMigration;
     private final RandomGenerator random;
@@ -70,7 +72,9 @@ final class MigratingStore implements MachineContext, Attempt, AutoCloseable {
     }
 
     void apply(byte[] changes) {
-        store.apply(changes, dateMs());
+        if (changes.length > 0) {
+            store.apply(changes, dateMs());
+        }
         store.endBatch();
         log.add(changes);
     }
@@ -79,6 +83,11 @@ final class MigratingStore implements MachineContext, Attempt, AutoCloseable {
         try (ConcurrentQueryable.Read<String> read = store.beginRead(connection -> rows(connection, sql))) {
             return read.run();
         }
+    }
+
+    @Override
+    public int protocolLevel() {
+        return protocolLevel;
     }
 
     @Override

@@ -51,7 +51,8 @@ class RecordedFilesTest extends RecordedFixture {
     /** Prints the changes of an insert that reads the process's time zone. */
     static final class OtherZone {
         public static void main(String[] args) throws Exception {
-            try (RecordedPair other = new RecordedPair(Path.of(args[0]), "CREATE TABLE t (v)")) {
+            try (RecordedPair other =
+                    new RecordedPair(Path.of(args[0]), "CREATE TABLE t (id INTEGER PRIMARY KEY, v)")) {
                 System.out.print(HexFormat.of().formatHex(other.evaluate(insert("time('now', 'localtime')"))));
             }
         }

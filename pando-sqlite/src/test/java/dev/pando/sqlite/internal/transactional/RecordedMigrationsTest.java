@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.sqlite.Sqlite;
 import dev.pando.sqlite.TestStore;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import dev.pando.sqlite.internal.migration.Script;
 import dev.pando.sqlite.internal.transactional.folder.ClassPathFolder;
@@ -63,7 +64,7 @@ final class RecordedMigrationsTest {
                 "PRAGMA journal_mode=WAL; PRAGMA encoding='UTF-8'; PRAGMA page_size=8192; PRAGMA integrity_check; SELECT 1",
                 "CREATE TEMP TABLE x AS SELECT * FROM c; CREATE INDEX i ON x (t); DELETE FROM c; INSERT INTO c SELECT * FROM x",
                 "CREATE TABLE broken (n REFERENCES t (n)); DELETE FROM sqlite_sequence",
-                "REPLACE INTO t VALUES (1, 9)"
+                "PRAGMA foreign_keys = OFF; REPLACE INTO t VALUES (1, 9)"
             })
     void scriptKeepsChildRowsAndLeavesForeignKeysOn(String script) throws Exception {
         Sqlite second = FIRST.migration(1, "PRAGMA user_version = 7;" + script.replace("REBUILD", REBUILD));
@@ -74,7 +75,12 @@ final class RecordedMigrationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DELETE FROM t WHERE id = 1", "PRAGMA foreign_keys = 'on'; REPLACE INTO t VALUES (1, 9)"})
+    @ValueSource(
+            strings = {
+                "DELETE FROM t WHERE id = 1",
+                "REPLACE INTO t VALUES (1, 9)",
+                "PRAGMA foreign_keys = 'on'; REPLACE INTO t VALUES (1, 9)"
+            })
     void deletionCascadesInAScriptThatReliesOnIt(String script) throws Exception {
         try (MigratingStore db = new MigratingStore(dir, FIRST.migration(1, script)).migrate()) {
             assertThat(db.query("SELECT * FROM c")).isEqualTo("2");
@@ -82,7 +88,7 @@ final class RecordedMigrationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {REBUILD, "PRAGMA foreign_keys = OFF", "COMMIT; INSERT INTO c VALUES (9)"})
+    @ValueSource(strings = {REBUILD, "PRAGMA foreign_keys = OFF; DELETE FROM t", "COMMIT; INSERT INTO c VALUES (9)"})
     void migrationThatViolatesAForeignKeyChangesNothing(String rest) throws Exception {
         try (MigratingStore db = new MigratingStore(dir, FIRST.migration(1, "DELETE FROM t WHERE id = 1;" + rest))) {
             assertThatThrownBy(db::migrate).hasMessageFindingMatch("(?i)Migration 1.*foreign key");
@@ -125,7 +131,8 @@ final class RecordedMigrationsTest {
     void restartedMemberServesTheTablesOfCommandsAlthoughNoMigrationHasSucceeded() throws Exception {
         NavigableMap<Integer, DeclaredMigration> declared = new TreeMap<>();
         declared.put(1, new DeclaredMigration("", connection -> rows(connection, "DELETE FROM missing")));
-        RecordedStore.Provider failing = new RecordedStore.Provider(declared, OptionalInt.empty(), true);
+        RecordedStore.Provider failing =
+                new RecordedStore.Provider(declared, OptionalInt.empty(), DatabaseOptions.DEFAULT);
         try (MigratingStore db = new MigratingStore(dir, failing)) {
             db.store.applyFailedMigration();
             db.command("CREATE TABLE t AS SELECT 7");
@@ -217,7 +224,8 @@ final class RecordedMigrationsTest {
             Script script = new Script("CREATE TABLE IF NOT EXISTS t (n); INSERT INTO t VALUES ('" + parts[1] + "')");
             declared.put(declared.size() + 1, new DeclaredMigration(parts[0], script));
         }
-        return new MigratingStore(dir, new RecordedStore.Provider(declared, OptionalInt.empty(), true));
+        return new MigratingStore(
+                dir, new RecordedStore.Provider(declared, OptionalInt.empty(), DatabaseOptions.DEFAULT));
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.CorruptStoreException;
 import dev.pando.MachineContext;
 import dev.pando.service.store.EffectStore;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ public final class RecordedPair implements AutoCloseable {
     TestAttempt attempt = new TestAttempt(TestAttempt.DATE_MS);
 
     private final Path directory;
+    private final DatabaseOptions options;
     private final Map<Long, byte[]> batch = new TreeMap<>();
     private RecordedDatabase follower;
     private int restarts;
@@ -46,19 +48,29 @@ public final class RecordedPair implements AutoCloseable {
     }
 
     RecordedPair(Path directory, String schema) throws Exception {
+        this(directory, schema, DatabaseOptions.DEFAULT, 6);
+    }
+
+    RecordedPair(Path directory, String schema, DatabaseOptions options, int protocolLevel) throws Exception {
         this.directory = directory;
-        leader = open(directory.resolve("leader"));
-        follower = open(directory.resolve("follower"));
+        this.options = options;
+        attempt.protocolLevel = protocolLevel;
+        leader = open(directory.resolve("leader"), options);
+        follower = open(directory.resolve("follower"), options);
         migrate(schema);
     }
 
     static RecordedDatabase open(Path directory) throws IOException {
-        return new RecordedDatabase(new Context(Files.createDirectories(directory)), DatabaseFiles.DATA, true);
+        return open(directory, DatabaseOptions.DEFAULT);
+    }
+
+    static RecordedDatabase open(Path directory, DatabaseOptions options) throws IOException {
+        return new RecordedDatabase(new Context(Files.createDirectories(directory)), DatabaseFiles.DATA, options);
     }
 
     void migrate(String script) throws Exception {
         byte[] changes =
-                leader.evaluateAlone(attempt, db -> db.createStatement().executeUpdate(script));
+                leader.evaluateAlone(attempt, false, db -> db.createStatement().executeUpdate(script));
         leader.applyAlone(changes, attempt.dateMs());
         follower.applyAlone(changes, attempt.dateMs());
     }
@@ -66,6 +78,7 @@ public final class RecordedPair implements AutoCloseable {
     byte[] evaluate(EffectStore.Update<Connection> handler) throws Exception {
         TestAttempt current = attempt;
         attempt = new TestAttempt(current.dateMs() + 1_000);
+        attempt.protocolLevel = current.protocolLevel;
         byte[] changes = leader.evaluate(current, handler);
         batch.put(current.dateMs(), changes);
         return changes;
@@ -103,7 +116,7 @@ public final class RecordedPair implements AutoCloseable {
         Path next = Files.createDirectories(directory.resolve("follower" + restarts));
         follower.checkpoint(next).call();
         follower.close();
-        follower = open(next);
+        follower = open(next, options);
     }
 
     static <T> T read(RecordedDatabase database, EffectStore.Lookup<Connection, T> query) throws Exception {

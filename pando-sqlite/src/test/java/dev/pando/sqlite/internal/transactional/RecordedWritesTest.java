@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
 import java.sql.PreparedStatement;
@@ -339,7 +340,9 @@ class RecordedWritesTest extends RecordedFixture {
     }
 
     @Test
-    void aMemberWithOtherRowsFailsToApply() throws Exception {
+    void aMemberWithOtherRowsFailsToApplyAnUncheckedWrite() throws Exception {
+        pair.close();
+        pair = new RecordedPair(dir.resolve("old"), "CREATE TABLE t (v)", DatabaseOptions.DEFAULT, 5);
         pair.evaluate(insert(1));
         byte[] changes = pair.evaluate("DELETE FROM t");
         pair.leader.rollBack();

@@ -15,6 +15,8 @@ final class TestAttempt implements Attempt {
     /** How many more checks pass before the attempt is cancelled. */
     long checksLeft = Long.MAX_VALUE;
 
+    int protocolLevel = 6;
+
     private final long dateMs;
     private final RandomGenerator random;
     private boolean isTooLarge;
@@ -22,6 +24,11 @@ final class TestAttempt implements Attempt {
     TestAttempt(long dateMs) {
         this.dateMs = dateMs;
         this.random = new SplittableRandom(dateMs);
+    }
+
+    @Override
+    public int protocolLevel() {
+        return protocolLevel;
     }
 
     @Override

@@ -7,6 +7,8 @@ import dev.pando.sqlite.internal.sql.SqlText;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Classifies the pragmas of transactional handlers. Pando tunes the connection itself, so it ignores most settings.
@@ -27,7 +29,7 @@ final class Pragmas {
             "QUICK_CHECK");
 
     /** The pragmas that act without an argument. */
-    private static final Set<String> MAINTENANCE = Set.of("OPTIMIZE", "INCREMENTAL_VACUUM", "SHRINK_MEMORY");
+    private static final Set<String> MAINTENANCE = Set.of("INCREMENTAL_VACUUM", "SHRINK_MEMORY");
 
     /** The settings that are part of the database file. */
     private static final Set<String> STORED = Set.of("USER_VERSION", "APPLICATION_ID");
@@ -54,6 +56,8 @@ final class Pragmas {
     private static final Set<String> LOCAL = Set.of("COLLATION_LIST", "PRAGMA_LIST", "INTEGRITY_CHECK", "QUICK_CHECK");
 
     private static final Set<String> OFF = Set.of("0", "OFF", "NO", "FALSE");
+    private static final Pattern ON = Pattern.compile("ON|YES|TRUE|0*[1-9]\\d*");
+    private static final String DEFAULT_OPTIMIZATIONS = "0xfffe";
     private static final String TABLE_PREFIX = "PRAGMA_";
 
     private Pragmas() {}
@@ -64,6 +68,9 @@ final class Pragmas {
         String name = position < words.size() ? words.get(position) : "";
         if (MAINTENANCE.contains(name)) {
             return ParsedSql.ignored();
+        }
+        if (name.equals("OPTIMIZE")) {
+            return optimize(tokens.subList(position + 1, tokens.size()));
         }
         if (name.equals("WAL_CHECKPOINT")) {
             return ParsedSql.of(Kind.SELECT, "SELECT 0 AS busy, 0 AS log, 0 AS checkpointed", "");
@@ -79,6 +86,10 @@ final class Pragmas {
         if (STORED.contains(name) && isOfMain) {
             return ParsedSql.of(Kind.DEFINITION, text, "");
         }
+        if (name.equals("FOREIGN_KEYS")) {
+            boolean isOn = ON.matcher(words.get(position + 2)).matches();
+            return ParsedSql.withoutText(isOn ? Kind.KEYS_ON : Kind.KEYS_OFF, "");
+        }
         return ofSetting(name, !OFF.contains(words.get(position + 2)));
     }
 
@@ -89,6 +100,15 @@ final class Pragmas {
     private static boolean isAssignment(List<String> rest) {
         long values = rest.stream().filter(token -> !"=()+-".contains(token)).count();
         return values == 1 && "=(".contains(rest.get(0));
+    }
+
+    private static ParsedSql optimize(List<String> rest) {
+        String mask = rest.stream()
+                .filter(token -> !"=()".contains(token))
+                .map(SqlClassifier::unquote)
+                .collect(Collectors.joining());
+        boolean isNumber = mask.matches("[+-]?(0|[1-9]\\d{0,8}|0X\\p{XDigit}{1,7})");
+        return ParsedSql.withoutText(Kind.OPTIMIZE, isNumber ? mask : DEFAULT_OPTIMIZATIONS);
     }
 
     private static ParsedSql ofSetting(String name, boolean isOn) {

@@ -1,9 +1,12 @@
 package dev.pando.sqlite.internal.transactional.engine;
 
 import dev.pando.sqlite.internal.changes.Inputs;
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.SqlFunction;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -12,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
 
 /**
  * Replaces the SQL functions that read the clock, the host or the connection, so that a write gives the same rows on
@@ -46,16 +51,15 @@ public final class RecordedFunctions {
         this.original = original;
         define(link, "random", 0, 0, arguments -> random());
         define(link, "randomblob", 1, 0, arguments -> randomBlob(arguments.get(0)));
-        define(link, "changes", 0, 0, arguments -> recordNext(counters.visibleChanges()));
+        define(link, "changes", 0, 0, arguments -> recordNext(counters::visibleChanges));
         for (String name : SqlFunction.OF_PROCESS) {
             Body body = name.equals("total_changes")
-                    ? arguments -> recordNext(counters.total())
+                    ? arguments -> recordNext(counters::total)
                     : (List<@Nullable Object> arguments) -> record(name, arguments);
             define(link, name, name.startsWith("sqlite_compileoption") ? 1 : 0, 0, body);
         }
         for (String name : SqlFunction.OF_TIME) {
-            Body body = (List<@Nullable Object> arguments) -> time(name, arguments);
-            define(link, name, SqlFunction.arityOf(name), SqlFunction.FLAG_DETERMINISTIC, body);
+            new TimeFunction(name).defineOn(link, name, SqlFunction.arityOf(name), SqlFunction.FLAG_DETERMINISTIC);
         }
         CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, 0, arguments -> clock(name)));
     }
@@ -67,10 +71,74 @@ public final class RecordedFunctions {
                 returnValue(body.apply(arguments()));
             }
         };
-        try {
-            SqlFunction.create(link.connection, name, function, arity, flags);
-        } catch (SQLException e) {
-            throw link.links.failure(e);
+        function.defineOn(link, name, arity, flags);
+    }
+
+    /** Defines the application's functions and collations. Those that it declares replace Pando's. */
+    void define(Link link, Extensions extensions) {
+        extensions.defineOn(link);
+        List<String> recorded = extensions.functions().entrySet().stream()
+                .filter(function -> function.getValue().isRecorded())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (recorded.isEmpty()) {
+            return;
+        }
+        Link application = link.links.openInMemory();
+        extensions.defineOn(application);
+        for (String name : recorded) {
+            new ApplicationFunction(application, name).defineOn(link, name, SqlFunction.ANY_ARGUMENTS, 0);
+        }
+    }
+
+    private final class TimeFunction extends SqlFunction {
+        private final String name;
+
+        TimeFunction(String name) {
+            this.name = name;
+        }
+
+        @Override
+        protected void xFunc() throws SQLException {
+            Object common = callIfCommon();
+            returnValue(common != null ? common : time(name, arguments()));
+        }
+
+        private @Nullable Object callIfCommon() throws SQLException {
+            Object[] arguments = new Object[args()];
+            for (int i = 0; i < arguments.length; i++) {
+                switch (value_type(i)) {
+                    case Codes.SQLITE_INTEGER -> arguments[i] = value_long(i);
+                    // The driver returns bytes faster than text, and only ASCII can be common.
+                    case Codes.SQLITE_TEXT -> arguments[i] = new String(bytesAt(i), StandardCharsets.ISO_8859_1);
+                    default -> {
+                        return null;
+                    }
+                }
+            }
+            return CommonDates.call(name, arguments);
+        }
+    }
+
+    /** Calls the application's function on another connection, because only that reveals the result. */
+    private final class ApplicationFunction extends SqlFunction {
+        private final Link application;
+        private final String name;
+
+        ApplicationFunction(Link application, String name) {
+            this.application = application;
+            this.name = name;
+        }
+
+        @Override
+        protected void xFunc() throws SQLException {
+            @Nullable Object[] arguments = exactArguments().toArray();
+            try {
+                returnValue(recordNext(() -> call(application, name, arguments)));
+            } catch (UncheckedIOException e) {
+                Throwable ofFunction = Objects.requireNonNull(e.getCause()).getCause();
+                error(name + "() failed: " + (ofFunction == null ? e : ofFunction).getMessage());
+            }
         }
     }
 
@@ -160,8 +228,8 @@ public final class RecordedFunctions {
         return inputs.resultOf(call.toString(), () -> callOriginal(name, arguments.toArray()));
     }
 
-    private @Nullable Object recordNext(long local) {
-        return inputs == null ? Long.valueOf(local) : inputs.nextResult(local);
+    private @Nullable Object recordNext(Supplier<@Nullable Object> local) {
+        return inputs == null ? local.get() : inputs.nextResult(local);
     }
 
     private @Nullable Object callOriginal(String name, @Nullable Object... arguments) {

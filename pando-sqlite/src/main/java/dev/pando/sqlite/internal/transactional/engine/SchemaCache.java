@@ -29,10 +29,13 @@ public final class SchemaCache {
         this.pool = pool;
     }
 
-    /** Returns the same object until the schema may have changed. */
+    /**
+     * Returns the same object until the schema may have changed. Call it before a statement is compiled or opened,
+     * because a reload would abort that statement.
+     */
     public SchemaFacts facts() {
         if (needsReload) {
-            link.set("writable_schema = RESET");
+            link.reloadSchema();
             needsReload = false;
         }
         if (facts == null) {
@@ -47,15 +50,24 @@ public final class SchemaCache {
         boolean namesCachedTable = hasCachedTables && sql.names().stream().anyMatch(before::isCachedTable);
         if (namesCachedTable || !sql.isDml()) {
             isChangedInTransaction = true;
-            isCacheAffected |= namesCachedTable || before.hasStatistics() || sql.kind() == ParsedSql.Kind.ANALYZE;
-            invalidate();
+            boolean affectsCache = namesCachedTable || mayChangeStatistics(sql, before);
+            isCacheAffected |= affectsCache;
+            invalidate(affectsCache);
         }
+    }
+
+    /** A new object has no statistics, unless it takes the name of a table that was renamed. */
+    private static boolean mayChangeStatistics(ParsedSql sql, SchemaFacts before) {
+        if (sql.hasVerb("CREATE")) {
+            return before.hasStaleStatistics();
+        }
+        return before.hasStatistics() || sql.kind() == ParsedSql.Kind.ANALYZE;
     }
 
     /** Called after a rollback of the transaction or a part of it. */
     public void undone() {
         if (isChangedInTransaction) {
-            invalidate();
+            invalidate(isCacheAffected);
         }
     }
 
@@ -64,9 +76,9 @@ public final class SchemaCache {
         isCacheAffected = false;
     }
 
-    private void invalidate() {
+    private void invalidate(boolean reloads) {
         facts = null;
-        needsReload |= isCacheAffected;
+        needsReload |= reloads;
         pool.clear();
     }
 }

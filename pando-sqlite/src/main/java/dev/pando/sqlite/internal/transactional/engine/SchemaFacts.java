@@ -4,12 +4,14 @@ import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.sql.ShadowTables;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a schema may contain, so that a write pays only for the precautions that it needs. A false positive costs time,
  * and is the same on every member.
  *
  * @param hasOrFail whether a constraint or trigger may fail a statement and keep its earlier rows
+ * @param hasStaleStatistics whether there are statistics of a table or an index that no longer exists
  * @param virtualTables their names, in upper case
  */
 public record SchemaFacts(
@@ -18,21 +20,35 @@ public record SchemaFacts(
         boolean hasOrFail,
         boolean hasStatistics,
         boolean hasTemporaryObjects,
+        boolean hasStaleStatistics,
         List<String> virtualTables) {
     public static final String OBJECTS =
             "(SELECT 'main' AS db, * FROM main.sqlite_schema UNION ALL SELECT 'temp', * FROM sqlite_temp_schema)";
 
     private static final String FLAGS = "SELECT max(sql LIKE '%deferred%'), max(sql LIKE '%last_insert_rowid%'),"
-            + " max(sql LIKE '%fail%'), max(name GLOB 'sqlite_stat*'), max(db = 'temp') FROM " + OBJECTS;
+            + " max(sql LIKE '%fail%'), max(name GLOB 'sqlite_stat*'), max(db = 'temp' AND name NOT GLOB '"
+            + KeyTriggers.PREFIX + "*') FROM " + OBJECTS;
 
     private static final String VIRTUAL_TABLES =
             "SELECT name FROM " + OBJECTS + " WHERE type = 'table' AND rootpage = 0";
 
+    private static final String STATISTICS_TABLES =
+            "SELECT count(*) FROM main.sqlite_schema WHERE name = 'sqlite_stat1'";
+    private static final String STALE_STATISTICS = "SELECT count(*) FROM main.sqlite_stat1"
+            + " WHERE tbl NOT IN (SELECT name FROM main.sqlite_schema) OR idx NOT IN (SELECT name FROM main.sqlite_schema)";
+
     static SchemaFacts read(Link link) {
         List<String> virtual =
                 link.query(VIRTUAL_TABLES, row -> row.getString(1).toUpperCase(Locale.ROOT));
+        boolean isStale = link.count(STATISTICS_TABLES) > 0 && link.count(STALE_STATISTICS) > 0;
         Link.Row<SchemaFacts> facts = row -> new SchemaFacts(
-                row.getBoolean(1), row.getBoolean(2), row.getBoolean(3), row.getBoolean(4), row.getBoolean(5), virtual);
+                row.getBoolean(1),
+                row.getBoolean(2),
+                row.getBoolean(3),
+                row.getBoolean(4),
+                row.getBoolean(5),
+                isStale,
+                virtual);
         return link.query(FLAGS, facts).get(0);
     }
 
@@ -40,13 +56,18 @@ public record SchemaFacts(
         return !virtualTables.isEmpty();
     }
 
-    /** Returns whether SQLite keeps the rows of a table in memory, and does not notice when SQL changes them. */
-    boolean isCachedTable(String name) {
+    /** Returns the suffix of a shadow table's name in upper case, and null for any other name. */
+    public @Nullable String shadowSuffixOf(String name) {
         for (String table : virtualTables) {
             if (name.startsWith(table) && ShadowTables.SUFFIXES.contains(name.substring(table.length()))) {
-                return true;
+                return name.substring(table.length());
             }
         }
-        return name.startsWith("SQLITE_STAT");
+        return null;
+    }
+
+    /** Returns whether SQLite keeps the rows of a table in memory, and does not notice when SQL changes them. */
+    boolean isCachedTable(String name) {
+        return shadowSuffixOf(name) != null || name.startsWith("SQLITE_STAT");
     }
 }

@@ -29,6 +29,10 @@ public final class Scratch {
         reader = writer.links.open(location, /* isReadOnly= */ false);
     }
 
+    public long lastRowId() {
+        return writer.count("SELECT last_insert_rowid()");
+    }
+
     public void setLastRowId(long rowId) {
         writer.run("REPLACE INTO pando_local.pando_reset VALUES (?, 1, NULL)", rowId);
     }

@@ -1,8 +1,11 @@
 package dev.pando.sqlite.internal.transactional.engine;
 
-import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.changes.RowChecksum;
 import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.changes.SqlCode;
 import dev.pando.sqlite.internal.changes.Write;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.Links;
 import dev.pando.sqlite.internal.jdbc.Compiled;
@@ -30,27 +33,87 @@ public final class WriteEngine {
     public final RecordedFunctions functions;
     public final Scratch scratch;
 
+    public final ChangedRows changed;
+    public final Replayer replayer;
+    public final SqlCode code;
+
+    final FullTextBuffers fullText;
+
+    private final DatabaseOptions options;
+    private final MathFunctions math;
+    private final RowChecksums checksums;
+
+    /** Null until the engine {@linkplain #startChecking checks its writes}. */
+    private @Nullable KeyTriggers keyTriggers;
+
     /** The bits of each {@link Setting} that is on. */
     private int settings;
 
     private boolean isInTransaction;
+    private boolean isInterruptible = true;
     private boolean hasForeignKeys = true;
 
-    /** @param changedRows see {@link Write#changedRows} */
-    public record Outcome(@Nullable Rows rows, long changedRows) {}
+    /** Why a write runs, which decides what its {@link Outcome} has. */
+    public enum Purpose {
+        /** For a handler: the rows of {@code RETURNING}, the {@link #changed} rows, and their checksum. */
+        RECORD,
+        /** For a replay: the checksum. */
+        COMPARE,
+        /** For a replay: only the number of rows. */
+        COUNT
+    }
 
-    public WriteEngine(Links links, Path file) {
+    /**
+     * @param changedRows see {@link Write#changedRows}
+     * @param checksum null if it was not wanted, or the engine does not check its writes
+     */
+    public record Outcome(
+            @Nullable Rows rows, long changedRows, @Nullable RowChecksum checksum) {}
+
+    public WriteEngine(Links links, Path file, DatabaseOptions options) {
+        this.options = options;
         link = links.openWithoutGeneratedKeys(file);
         link.set("synchronous = OFF");
         link.set("auto_vacuum = FULL"); // must precede the switch to WAL, which creates the file's first page
         link.configureAsWriter();
-
         pool = new StatementPool(link.connection, SqlClassifier::classify, MAX_IDLE_SQL_CHARS);
         schema = new SchemaCache(link, pool);
         counters = new ChangeCounters(link);
-        functions = new RecordedFunctions(link, links.openInMemory(), counters);
+        Link original = links.openInMemory();
+        String sqliteVersion = original.query("SELECT sqlite_version()", row -> row.getString(1))
+                .get(0);
+        code = new SqlCode(sqliteVersion, !options.extensions().equals(Extensions.NONE));
+        functions = new RecordedFunctions(link, original, counters);
+        math = new MathFunctions(link, original);
         scratch = new Scratch(link);
+        fullText = new FullTextBuffers(link, scratch);
+        changed = new ChangedRows(link);
+        checksums = new RowChecksums(link, pool, changed);
+        replayer = new Replayer(this);
         link.onRollback(() -> isInTransaction = false);
+        resetSettings();
+    }
+
+    /** Returns whether the engine follows the rules of protocol level 6, and not those of release 0.6. */
+    public boolean isChecking() {
+        return keyTriggers != null;
+    }
+
+    /**
+     * Changes to the rules of protocol level 6. That is permanent, because SQLite cannot restore a function that was
+     * replaced. Call it only between transactions.
+     */
+    public void startChecking() {
+        math.define();
+        functions.define(link, options.extensions());
+        link.reloadSchema(); // SQLite has disabled any index whose collation was missing
+        KeyTriggers triggers = new KeyTriggers(link, changed);
+        try {
+            triggers.update(schema.facts());
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+        keyTriggers = triggers;
     }
 
     /** Returns false also after SQLite has rolled back by itself. */
@@ -81,7 +144,7 @@ public final class WriteEngine {
         isInTransaction = false;
         schema.undone();
         schema.transactionEnded();
-        useSettings(0);
+        resetSettings();
     }
 
     /** Sets, releases or rolls back to a savepoint. Without a transaction, a release would commit. */
@@ -89,6 +152,7 @@ public final class WriteEngine {
         if (!isInTransaction) {
             throw new IllegalStateException("SQLite has rolled back the handler's transaction.");
         }
+        fullText.flushBefore(null);
         try {
             Compiled statement = pool.take(sql);
             try {
@@ -115,6 +179,11 @@ public final class WriteEngine {
         return settings;
     }
 
+    /** Returns to the settings with which a handler starts. */
+    public void resetSettings() {
+        useSettings(options.settings());
+    }
+
     public void useSettings(int wanted) {
         int changed = settings ^ wanted;
         if (changed == 0) {
@@ -123,93 +192,113 @@ public final class WriteEngine {
         settings |= wanted; // after a failure halfway, the next reset covers all that may be on
         for (Setting setting : Setting.values()) {
             if (setting.isOnIn(changed)) {
-                link.set(setting + " = " + setting.isOnIn(wanted));
+                link.set(setting.assignment(setting.isOnIn(wanted)));
             }
         }
         settings = wanted;
     }
 
-    public long lastRowId() {
-        return link.count("SELECT last_insert_rowid()");
+    /** Prepares for a handler's read. The caller prepares the {@link #functions}. */
+    public void beforeRead() {
+        fullText.flushBefore(null);
+        math.use(schema.facts(), null);
+    }
+
+    /** Prepares for a handler's write. */
+    public void beforeWrite(ParsedSql sql) {
+        fullText.flushBefore(sql.text());
+    }
+
+    /** Returns whether a write is much faster without a savepoint, which would flush a full-text index. */
+    public boolean mayBuffer(ParsedSql sql) {
+        return isChecking() && FullTextBuffers.mayBuffer(sql, schema.facts());
     }
 
     /** Runs a write to its end. The caller has prepared the {@link #functions}. */
-    public Outcome run(Compiled statement, List<@Nullable Object> values, boolean keepsRows) throws SQLException {
+    public Outcome run(Compiled statement, List<@Nullable Object> values, Purpose purpose) throws SQLException {
+        isInterruptible = false;
+        try {
+            return runAndExamine(statement, values, purpose);
+        } finally {
+            isInterruptible = true;
+        }
+    }
+
+    /** Returns false while the engine runs its own statements around a write, which must always finish. */
+    public boolean isInterruptible() {
+        return isInterruptible;
+    }
+
+    private Outcome runAndExamine(Compiled statement, List<@Nullable Object> values, Purpose purpose)
+            throws SQLException {
         ParsedSql sql = statement.parsed;
         SchemaFacts facts = schema.facts();
+        boolean hasChecksum = isChecking() && purpose != Purpose.COUNT;
+        String newestTable = hasChecksum && sql.copiesIntoNewTable() ? checksums.newestTable() : null;
+        math.use(facts, sql);
+        Rows rows;
+        long changedRows;
+        changed.begin(facts, purpose != Purpose.COUNT);
+        try {
+            rows = execute(statement, values, facts, purpose == Purpose.RECORD);
+            changedRows = sql.isDml() ? counters.changes() : 0;
+            changed.end();
+            removeTracesOfBatching(sql, facts);
+        } finally {
+            changed.end();
+            schema.written(sql, facts);
+        }
+        SchemaFacts after = schema.facts();
+        if (keyTriggers != null && !sql.isDml()) {
+            keyTriggers.update(after);
+        }
+        return new Outcome(rows, changedRows, hasChecksum ? checksumOf(sql, after, newestTable) : null);
+    }
+
+    private @Nullable Rows execute(
+            Compiled statement, List<@Nullable Object> values, SchemaFacts facts, boolean keepsRows)
+            throws SQLException {
+        ParsedSql sql = statement.parsed;
         // With statistics, a plan depends on what date('now') was when the statement was compiled.
         try (Compiled fresh = facts.hasStatistics() ? new Compiled(link.connection, sql.text(), sql) : null) {
             Compiled running = Objects.requireNonNullElse(fresh, statement);
             Rows rows = null;
+            isInterruptible = true;
             if (keepsRows) {
                 rows = running.readAll(values);
             } else {
                 running.runToEnd(values);
             }
-            Outcome outcome = new Outcome(rows, sql.isDml() ? counters.changes() : 0);
-            removeTracesOfBatching(sql, facts);
-            return outcome;
+            link.checkCollations();
+            return rows;
+        } catch (SQLException e) {
+            // After a wrong comparison, SQLite may miss an entry of an index, and take that for corruption.
+            throw Objects.requireNonNullElse(link.takeCollationFailure(), e);
         } finally {
-            schema.written(sql, facts);
+            isInterruptible = false;
         }
+    }
+
+    /** @param newestBefore the newest table before a statement that may have created and filled one; otherwise null */
+    private RowChecksum checksumOf(ParsedSql sql, SchemaFacts facts, @Nullable String newestBefore)
+            throws SQLException {
+        if (sql.isDml()) {
+            return checksums.ofChangedRows(facts, sql.names());
+        }
+        String newest = newestBefore == null ? null : checksums.newestTable();
+        return checksums.ofDefinition(Objects.equals(newest, newestBefore) ? null : newest, facts);
     }
 
     /** Makes the rows that a write leaves independent of how a member has grouped the commands into transactions. */
     private void removeTracesOfBatching(ParsedSql sql, SchemaFacts facts) throws SQLException {
-        if (facts.hasVirtualTables() || !sql.isDml()) {
-            flushFullTextIndexes();
+        if (mayBuffer(sql)) {
+            fullText.defer(sql);
+        } else if (facts.hasVirtualTables() || !sql.isDml()) {
+            fullText.flush();
         }
         if (sql.kind() == ParsedSql.Kind.ANALYZE) { // Pando's tables are written only when a batch is applied
             link.execute("DELETE FROM main.sqlite_stat1 WHERE tbl GLOB 'pando_*'");
             link.execute("DELETE FROM main.sqlite_stat4 WHERE tbl GLOB 'pando_*'");
-        }
-    }
-
-    /** A savepoint makes each index write what it has buffered. FTS3 and FTS4 then reset the last row id. */
-    private void flushFullTextIndexes() throws SQLException {
-        long ofWrite = lastRowId();
-        link.execute("SAVEPOINT pando_flush");
-        link.execute("RELEASE pando_flush");
-        if (lastRowId() != ofWrite) {
-            scratch.setLastRowId(ofWrite);
-        }
-    }
-
-    /** Replays all writes of a handler, in the open transaction. */
-    public void replay(byte[] changes, long dateMs) {
-        replay(new ChangesReader(changes), changes.length, dateMs);
-        useSettings(0);
-    }
-
-    /** Replays the writes before an offset. */
-    public void replay(ChangesReader changes, int endOffset, long dateMs) {
-        while (changes.offset() < endOffset) {
-            try {
-                replay(changes.next(), dateMs);
-            } catch (SQLException e) {
-                throw link.links.failure(e);
-            }
-        }
-    }
-
-    private void replay(Write write, long dateMs) throws SQLException {
-        useSettings(write.settings());
-        Long lastRowId = write.lastRowId();
-        if (lastRowId != null) {
-            scratch.setLastRowId(lastRowId);
-        }
-        functions.use(dateMs, write.inputs());
-        schema.facts(); // any reload must precede the compilation
-        Compiled statement = pool.take(write.sql());
-        try {
-            Outcome outcome = run(statement, write.values(), /* keepsRows= */ false);
-            long changedRows = outcome.changedRows();
-            if (changedRows != write.changedRows()) {
-                throw new IllegalStateException("A statement changed " + changedRows + " rows on this member, but "
-                        + write.changedRows() + " on the leader, so their databases differ: " + write.sql());
-            }
-        } finally {
-            pool.release(statement);
         }
     }
 }

@@ -1,0 +1,93 @@
+package dev.pando.runtime.statemachine.remedy;
+
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.statemachine.halt.Halt;
+import dev.pando.runtime.statemachine.halt.HaltController;
+import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a member that cannot reproduce an effect copies the leader's snapshot. It does so at once the first
+ * time. If it disagrees with a new effect of the same leader, the cause remains, so it backs off and stays unready. A
+ * new leader may run other code, and so ends the back-off. Runs on the state machine loop.
+ */
+public final class MismatchRepair {
+    private final NodeResources resources;
+    private final EventLoop loop;
+    private final HaltController halts;
+    private final SnapshotScheduler snapshots;
+    private final Runnable recover;
+    private final Map<Integer, Repairs> byMachine = new TreeMap<>();
+
+    /** One state machine's repairs during one term. */
+    private static final class Repairs {
+        final long term;
+        final RepairBackoff backoff = RepairBackoff.forMismatch();
+
+        /** The halt whose repair was scheduled last. */
+        @Nullable Halt scheduled;
+
+        /** The end of the log when the last repair began. The copied snapshot may not reach that far. */
+        long knownIndex;
+
+        Repairs(long term) {
+            this.term = term;
+        }
+    }
+
+    /** @param recover rebuilds the state machines whose halts the current snapshot ends */
+    public MismatchRepair(
+            NodeResources resources, HaltController halts, SnapshotScheduler snapshots, Runnable recover) {
+        this.resources = resources;
+        this.loop = resources.loops().machines;
+        this.halts = halts;
+        this.snapshots = snapshots;
+        this.recover = recover;
+    }
+
+    /** Called after each batch, with the term of its last entry. */
+    public void check(long term) {
+        if (halts.isEmpty()) {
+            return;
+        }
+        for (Halt halt : halts.all()) {
+            if (halt.reason() == Halt.Reason.MISMATCH) {
+                schedule(halt, repairsIn(term, halt.machine()));
+            }
+        }
+    }
+
+    private Repairs repairsIn(long term, int machine) {
+        Repairs repairs = byMachine.get(machine);
+        if (repairs == null || repairs.term < term) {
+            repairs = new Repairs(term);
+            byMachine.put(machine, repairs);
+        }
+        return repairs;
+    }
+
+    private void schedule(Halt halt, Repairs repairs) {
+        if (halt.equals(repairs.scheduled)) {
+            return;
+        }
+        repairs.scheduled = halt;
+        boolean isNewEffect = halt.index() > repairs.knownIndex;
+        long delayNanos = isNewEffect ? repairs.backoff.nextDelayNanos(loop.nanoTime()) : 0;
+        loop.schedule(delayNanos, () -> begin(halt, repairs));
+    }
+
+    private void begin(Halt halt, Repairs repairs) {
+        if (!halt.equals(halts.of(halt.machine()))) {
+            return;
+        }
+        repairs.knownIndex = resources.store().lastIndex();
+        halts.allowRepair(halt);
+        snapshots.resumeChecks();
+        if (halt.isEndedBy(snapshots.coveredIndex())) {
+            recover.run(); // the member has already copied a snapshot, in order to compact its log
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package dev.pando.sqlite.internal.connection;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.sqlite.Collation;
+import org.sqlite.Function;
+
+/** The SQL functions and collations of an application, by their names in lower case. Immutable. */
+public record Extensions(Map<String, Declared> functions, Map<String, Comparator<String>> collations) {
+    public static final Extensions NONE = new Extensions(Map.of(), Map.of());
+
+    /** SQLite's limit. */
+    private static final int MAX_NAME_BYTES = 255;
+
+    /** @param factory returns a new instance for each connection */
+    public record Declared(Supplier<? extends Function> factory, boolean isDeterministic, boolean isAggregate) {
+        /** Returns whether only the leader calls the function in a write, and sends its results to the others. */
+        public boolean isRecorded() {
+            return !isDeterministic && !isAggregate;
+        }
+    }
+
+    public Extensions withFunction(String name, Supplier<? extends Function> factory, boolean isDeterministic) {
+        Function first = Objects.requireNonNull(factory.get(), "The factory of a function returned null.");
+        if (isSame(first, factory.get())) {
+            throw new IllegalArgumentException("The factory of the function " + name + " must return a new instance for"
+                    + " each call, because an instance belongs to one connection. Pass a constructor.");
+        }
+        Declared declared = new Declared(factory, isDeterministic, first instanceof Function.Aggregate);
+        return new Extensions(with(functions, name, declared), collations);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isSame(Function one, Function other) {
+        return one == other;
+    }
+
+    public Extensions withCollation(String name, Comparator<String> order) {
+        return new Extensions(functions, with(collations, name, Objects.requireNonNull(order, "order")));
+    }
+
+    private static <T> Map<String, T> with(Map<String, T> declared, String name, T value) {
+        if (name.isEmpty() || name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
+            throw new IllegalArgumentException("A name needs 1 to " + MAX_NAME_BYTES + " bytes: '" + name + "'.");
+        }
+        String key = lowerCase(name);
+        if (declared.containsKey(key)) {
+            throw new IllegalArgumentException(name + " is already declared. One function receives all calls of its"
+                    + " name, and can count their arguments with args().");
+        }
+        Map<String, T> more = new TreeMap<>(declared);
+        more.put(key, value);
+        return Collections.unmodifiableMap(more);
+    }
+
+    /** SQLite ignores the case of ASCII letters only. */
+    private static String lowerCase(String name) {
+        StringBuilder lower = new StringBuilder();
+        name.chars().forEach(c -> lower.append((char) (c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c)));
+        return lower.toString();
+    }
+
+    public void defineOn(Link link) {
+        try {
+            for (Map.Entry<String, Declared> function : functions.entrySet()) {
+                Declared declared = function.getValue();
+                int flags = declared.isDeterministic ? Function.FLAG_DETERMINISTIC : 0;
+                Function instance = declared.factory.get();
+                Function.create(link.connection, function.getKey(), instance, SqlFunction.ANY_ARGUMENTS, flags);
+            }
+            for (Map.Entry<String, Comparator<String>> collation : collations.entrySet()) {
+                String name = collation.getKey();
+                Collation.create(link.connection, name, new Comparison(link, name, collation.getValue()));
+            }
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+    }
+
+    /** SQLite cannot fail a comparison, so the link remembers an exception until the statement returns. */
+    private static final class Comparison extends Collation {
+        private final Link link;
+        private final String name;
+        private final Comparator<String> order;
+
+        Comparison(Link link, String name, Comparator<String> order) {
+            this.link = link;
+            this.name = name;
+            this.order = order;
+        }
+
+        @Override
+        protected int xCompare(String one, String other) {
+            try {
+                return order.compare(one, other);
+            } catch (Throwable thrown) {
+                link.collationFailed(name, thrown);
+                return one.compareTo(other);
+            }
+        }
+    }
+}

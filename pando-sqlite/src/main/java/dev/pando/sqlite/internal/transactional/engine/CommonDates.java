@@ -1,0 +1,185 @@
+package dev.pando.sqlite.internal.transactional.engine;
+
+import dev.pando.sqlite.internal.connection.SqlFunction;
+import java.time.LocalDate;
+import java.time.Month;
+import java.time.Year;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the most common calls of SQLite's time functions in Java, with SQLite's exact results. A call of SQLite's
+ * own function on a second connection takes several times as long. Stateless.
+ */
+final class CommonDates {
+    private static final long UNKNOWN = Long.MIN_VALUE;
+    private static final long MINUTE_MS = 60_000;
+    private static final long HOUR_MS = 60 * MINUTE_MS;
+    private static final long DAY_MS = 24 * HOUR_MS;
+    private static final long JULIAN_EPOCH_MS = 210_866_760_000_000L;
+
+    /** The years 1000 to 9999, which have four digits. */
+    private static final long MIN_MS = LocalDate.of(1000, 1, 1).toEpochDay() * DAY_MS;
+
+    private static final long END_MS = LocalDate.of(10_000, 1, 1).toEpochDay() * DAY_MS;
+
+    private static final int DATE_LENGTH = "2001-02-03".length();
+    private static final int MAX_AMOUNT_DIGITS = 6;
+
+    private CommonDates() {}
+
+    /**
+     * Returns the result of a call, or null if SQLite must compute it.
+     *
+     * @param arguments each a {@code Long} or a {@code String}
+     */
+    static @Nullable Object call(String function, Object[] arguments) {
+        int position = SqlFunction.firstTimeOf(function);
+        long timeMs = position < arguments.length ? timeOf(arguments, position) : UNKNOWN;
+        if (timeMs == UNKNOWN) {
+            return null;
+        }
+        return switch (function) {
+            case "julianday" -> Double.valueOf((timeMs + JULIAN_EPOCH_MS) / (double) DAY_MS);
+            case "unixepoch" -> Long.valueOf(Math.floorDiv(timeMs, 1_000));
+            case "date" -> format("%Y-%m-%d", timeMs);
+            case "time" -> format("%H:%M:%S", timeMs);
+            case "datetime" -> format("%Y-%m-%d %H:%M:%S", timeMs);
+            case "strftime" -> arguments[0] instanceof String pattern ? format(pattern, timeMs) : null;
+            default -> null;
+        };
+    }
+
+    /** Returns a time value after its modifiers, in milliseconds since the epoch. */
+    private static long timeOf(Object[] arguments, int position) {
+        int next = position + 1;
+        long timeMs = UNKNOWN;
+        if (arguments[position] instanceof String text) {
+            timeMs = parse(text);
+        } else if (next < arguments.length && arguments[next].equals("unixepoch")) {
+            long seconds = (Long) arguments[position];
+            timeMs = seconds >= 0 && seconds < END_MS / 1_000 ? seconds * 1_000 : UNKNOWN;
+            next++;
+        }
+        for (; next < arguments.length && isInRange(timeMs); next++) {
+            timeMs = arguments[next] instanceof String modifier ? modify(timeMs, modifier) : UNKNOWN;
+        }
+        return isInRange(timeMs) ? timeMs : UNKNOWN;
+    }
+
+    private static boolean isInRange(long timeMs) {
+        return timeMs >= MIN_MS && timeMs < END_MS;
+    }
+
+    /** Parses a valid date, which a space or {@code T} and a time of day may follow. */
+    private static long parse(String text) {
+        if (text.length() < DATE_LENGTH || text.charAt(4) != '-' || text.charAt(7) != '-') {
+            return UNKNOWN;
+        }
+        int year = number(text, 0, 4);
+        int month = number(text, 5, 7);
+        int day = number(text, 8, 10);
+        if (year < 0
+                || month < 1
+                || month > 12
+                || day < 1
+                || day > Month.of(month).length(Year.isLeap(year))) {
+            return UNKNOWN;
+        }
+        long msOfDay = text.length() == DATE_LENGTH ? 0 : parseTimeOfDay(text);
+        return msOfDay == UNKNOWN ? UNKNOWN : LocalDate.of(year, month, day).toEpochDay() * DAY_MS + msOfDay;
+    }
+
+    /** Parses the rest of {@code 2001-02-03 04:05:06}, with an optional {@code .789} and {@code Z}. */
+    private static long parseTimeOfDay(String text) {
+        int end = text.length() - (text.charAt(text.length() - 1) == 'Z' ? 1 : 0);
+        boolean hasFraction = end == 23 && text.charAt(19) == '.';
+        if ((end != 19 && !hasFraction) || text.charAt(13) != ':' || text.charAt(16) != ':') {
+            return UNKNOWN;
+        }
+        boolean hasSeparator = text.charAt(DATE_LENGTH) == ' ' || text.charAt(DATE_LENGTH) == 'T';
+        int hour = number(text, 11, 13);
+        int minute = number(text, 14, 16);
+        int second = number(text, 17, 19);
+        int millis = hasFraction ? number(text, 20, 23) : 0;
+        boolean isValid = (hour | minute | second | millis) >= 0 && hour < 24 && minute < 60 && second < 60;
+        return hasSeparator && isValid ? hour * HOUR_MS + minute * MINUTE_MS + second * 1_000L + millis : UNKNOWN;
+    }
+
+    /** Returns -1 unless all characters in the range are digits. */
+    private static int number(String text, int start, int end) {
+        int number = 0;
+        for (int i = start; i < end; i++) {
+            int digit = text.charAt(i) - '0';
+            if (digit < 0 || digit > 9) {
+                return -1;
+            }
+            number = 10 * number + digit;
+        }
+        return number;
+    }
+
+    private static long modify(long timeMs, String modifier) {
+        return switch (modifier) {
+            case "start of day" -> dateOf(timeMs).toEpochDay() * DAY_MS;
+            case "start of month" -> dateOf(timeMs).withDayOfMonth(1).toEpochDay() * DAY_MS;
+            case "start of year" -> dateOf(timeMs).withDayOfYear(1).toEpochDay() * DAY_MS;
+            default -> shift(timeMs, modifier);
+        };
+    }
+
+    /** Applies a modifier such as {@code +30 days}. */
+    private static long shift(long timeMs, String modifier) {
+        int start = modifier.startsWith("+") || modifier.startsWith("-") ? 1 : 0;
+        int space = modifier.indexOf(' ');
+        int amount = space > start && space - start <= MAX_AMOUNT_DIGITS ? number(modifier, start, space) : -1;
+        long unitMs =
+                switch (modifier.substring(space + 1)) {
+                    case "second", "seconds" -> 1_000;
+                    case "minute", "minutes" -> MINUTE_MS;
+                    case "hour", "hours" -> HOUR_MS;
+                    case "day", "days" -> DAY_MS;
+                    default -> 0;
+                };
+        if (amount < 0 || unitMs == 0) {
+            return UNKNOWN;
+        }
+        return modifier.startsWith("-") ? timeMs - amount * unitMs : timeMs + amount * unitMs;
+    }
+
+    private static LocalDate dateOf(long timeMs) {
+        return LocalDate.ofEpochDay(Math.floorDiv(timeMs, DAY_MS));
+    }
+
+    /** Returns null unless the pattern has only printable ASCII and the usual substitutions. */
+    private static @Nullable String format(String pattern, long timeMs) {
+        LocalDate date = dateOf(timeMs);
+        int secondOfDay = (int) (Math.floorMod(timeMs, DAY_MS) / 1_000);
+        StringBuilder text = new StringBuilder(24);
+        for (int i = 0; i < pattern.length(); i++) {
+            char character = pattern.charAt(i);
+            if (character != '%' && character >= ' ' && character <= '~') {
+                text.append(character);
+                continue;
+            }
+            i++;
+            switch (character == '%' && i < pattern.length() ? pattern.charAt(i) : '?') {
+                case 'Y' -> text.append(date.getYear());
+                case 'm' -> appendTwoDigits(text, date.getMonthValue());
+                case 'd' -> appendTwoDigits(text, date.getDayOfMonth());
+                case 'H' -> appendTwoDigits(text, secondOfDay / 3_600);
+                case 'M' -> appendTwoDigits(text, secondOfDay / 60 % 60);
+                case 'S' -> appendTwoDigits(text, secondOfDay % 60);
+                case 's' -> text.append(Math.floorDiv(timeMs, 1_000));
+                case 'w' -> text.append(date.getDayOfWeek().getValue() % 7);
+                default -> {
+                    return null;
+                }
+            }
+        }
+        return text.isEmpty() ? null : text.toString();
+    }
+
+    private static void appendTwoDigits(StringBuilder text, int number) {
+        text.append((char) ('0' + number / 10)).append((char) ('0' + number % 10));
+    }
+}

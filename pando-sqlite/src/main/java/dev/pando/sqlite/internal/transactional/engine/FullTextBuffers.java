@@ -1,0 +1,56 @@
+package dev.pando.sqlite.internal.transactional.engine;
+
+import dev.pando.sqlite.internal.connection.Link;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes full-text indexes write what they have buffered, so that the rows which a write leaves do not depend on how a
+ * member has grouped the commands into transactions. Each flush adds a segment to an index, so a series of equal inserts
+ * shares one. Runs on the state machine thread.
+ */
+final class FullTextBuffers {
+    private final Link link;
+    private final Scratch scratch;
+
+    /** The insert whose rows may still be buffered; null if there is none. */
+    private @Nullable String pendingSql;
+
+    FullTextBuffers(Link link, Scratch scratch) {
+        this.link = link;
+        this.scratch = scratch;
+        link.onRollback(() -> pendingSql = null);
+    }
+
+    /** Returns whether a statement inserts into a virtual table, and cannot notice a later flush. */
+    static boolean mayBuffer(ParsedSql sql, SchemaFacts facts) {
+        return sql.kind() == ParsedSql.Kind.INSERT
+                && !Collections.disjoint(sql.names(), facts.virtualTables())
+                && !facts.readsLastRowId()
+                && !sql.names().contains("LAST_INSERT_ROWID");
+    }
+
+    /** Leaves the rows of a statement in the buffers, until a different statement follows. */
+    void defer(ParsedSql sql) {
+        pendingSql = sql.text();
+    }
+
+    /** Flushes any deferred rows, unless the next statement continues their series. */
+    void flushBefore(@Nullable String nextSql) {
+        if (pendingSql != null && !pendingSql.equals(nextSql)) {
+            flush();
+        }
+    }
+
+    /** A savepoint makes each index write what it has buffered. FTS3 and FTS4 then reset the last row id. */
+    void flush() {
+        pendingSql = null;
+        long ofWrite = scratch.lastRowId();
+        link.run("SAVEPOINT pando_flush");
+        link.run("RELEASE pando_flush");
+        if (scratch.lastRowId() != ofWrite) {
+            scratch.setLastRowId(ofWrite);
+        }
+    }
+}

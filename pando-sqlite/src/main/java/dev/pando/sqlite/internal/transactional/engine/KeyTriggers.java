@@ -1,0 +1,90 @@
+package dev.pando.sqlite.internal.transactional.engine;
+
+import dev.pando.sqlite.internal.connection.Link;
+import dev.pando.sqlite.internal.connection.SqlFunction;
+import dev.pando.sqlite.internal.sql.SqlText;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteUpdateListener.Type;
+
+/**
+ * Reports the changed rows of tables {@code WITHOUT ROWID}, which SQLite's update hook misses. Each such table gets
+ * temporary triggers that pass its primary key to Java. They are created in the same transaction as their table, so a
+ * rollback keeps the two in step. Runs on the state machine thread.
+ */
+final class KeyTriggers {
+    static final String PREFIX = "pando_key_";
+
+    private static final String FUNCTION = PREFIX + "changed";
+
+    /** Only for a table without row ids does {@code index_info} return columns. */
+    private static final String KEY_COLUMNS = "SELECT name FROM pragma_index_info(?, 'main') ORDER BY seqno";
+
+    private static final String CANDIDATES = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage > 0"
+            + " AND sql LIKE '%without%rowid%' AND name NOT GLOB 'pando_*'";
+    private static final String EXISTING =
+            "SELECT name FROM sqlite_temp_schema WHERE type = 'trigger' AND name GLOB '" + PREFIX + "*'";
+
+    private final Link link;
+
+    KeyTriggers(Link link, ChangedRows changed) {
+        this.link = link;
+        SqlFunction report = new SqlFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                if (changed.isTracking()) {
+                    List<@Nullable Object> arguments = exactArguments();
+                    Type change = Type.valueOf(String.valueOf(arguments.get(0)));
+                    changed.onKey(change, String.valueOf(arguments.get(1)), arguments.subList(2, arguments.size()));
+                }
+            }
+        };
+        report.defineOn(link, FUNCTION, SqlFunction.ANY_ARGUMENTS, 0);
+    }
+
+    /** Returns the quoted columns of a table's primary key; none if the table has row ids. */
+    static List<String> keyOf(Link link, String table) {
+        return link.query(KEY_COLUMNS, row -> SqlText.quote(row.getString(1)), table);
+    }
+
+    /** Creates and drops triggers, so that they match the schema. */
+    void update(SchemaFacts facts) throws SQLException {
+        Map<String, String> missing = new TreeMap<>();
+        for (String table : link.query(CANDIDATES, row -> row.getString(1))) {
+            // A trigger on a shadow table of FTS5 crashes SQLite.
+            if (facts.shadowSuffixOf(table.toUpperCase(Locale.ROOT)) == null) {
+                addTriggers(table, keyOf(link, table), missing);
+            }
+        }
+        try (Statement statement = link.connection.createStatement()) {
+            for (String existing : link.query(EXISTING, row -> row.getString(1))) {
+                String wanted = missing.remove(existing);
+                if (wanted == null) { // its table was renamed
+                    statement.execute("DROP TRIGGER temp." + SqlText.quote(existing));
+                }
+            }
+            for (String definition : missing.values()) {
+                statement.execute(definition);
+            }
+        }
+    }
+
+    private static void addTriggers(String table, List<String> key, Map<String, String> byName) {
+        if (key.isEmpty()) {
+            return;
+        }
+        for (Type change : Type.values()) {
+            String name = PREFIX + change + " " + table;
+            String row = change == Type.DELETE ? ", old." : ", new.";
+            String arguments = "'" + change + "', '" + table.replace("'", "''") + "'" + row + String.join(row, key);
+            String definition = "CREATE TEMP TRIGGER %s AFTER %s ON main.%s BEGIN SELECT %s(%s); END";
+            byName.put(
+                    name, definition.formatted(SqlText.quote(name), change, SqlText.quote(table), FUNCTION, arguments));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package dev.pando.sqlite.internal.transactional.engine;
+
+import dev.pando.internal.service.EffectMismatchException;
+import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.changes.RowChecksum;
+import dev.pando.sqlite.internal.changes.SqlCode;
+import dev.pando.sqlite.internal.changes.Write;
+import dev.pando.sqlite.internal.connection.Fault;
+import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.sql.SqlText;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats recorded writes in the open transaction, and compares their results with the leader's. Runs on the state
+ * machine thread.
+ */
+public final class Replayer {
+    private final WriteEngine engine;
+
+    Replayer(WriteEngine engine) {
+        this.engine = engine;
+    }
+
+    /** Replays all writes of a handler. */
+    public void replay(byte[] changes, long dateMs) {
+        replay(new ChangesReader(changes), changes.length, dateMs);
+        engine.resetSettings();
+    }
+
+    /**
+     * Replays the writes before an offset.
+     *
+     * @throws EffectMismatchException if a write with a checksum fails or changes other rows
+     */
+    public void replay(ChangesReader changes, int endOffset, long dateMs) {
+        SqlCode leader = changes.code();
+        while (changes.offset() < endOffset) {
+            Write write = changes.next();
+            if (leader == null) {
+                replayUnchecked(write, dateMs);
+            } else {
+                replayChecked(write, dateMs, leader);
+            }
+        }
+        engine.fullText.flushBefore(null);
+    }
+
+    private void replayUnchecked(Write write, long dateMs) {
+        long changedRows;
+        try {
+            changedRows = run(write, dateMs, WriteEngine.Purpose.COUNT).changedRows();
+        } catch (SQLException e) {
+            throw engine.link.links.failure(e);
+        }
+        if (changedRows != write.changedRows()) {
+            throw new IllegalStateException("A statement changed " + changedRows + " rows on this member, but "
+                    + write.changedRows() + " on the leader, so their databases differ: " + write.sql());
+        }
+    }
+
+    private void replayChecked(Write write, long dateMs, SqlCode leader) {
+        RowChecksum expected = Objects.requireNonNull(write.checksum());
+        // Finding the rows of a bulk write takes several times as long as writing them, and the same code cannot
+        // differ.
+        boolean isCompared = !expected.isSampled() || !leader.isSameAs(engine.code);
+        WriteEngine.Outcome outcome;
+        try {
+            outcome = run(write, dateMs, isCompared ? WriteEngine.Purpose.COMPARE : WriteEngine.Purpose.COUNT);
+        } catch (SQLException e) {
+            if (Fault.of(e).isOfMember()) {
+                throw engine.link.links.failure(e);
+            }
+            throw mismatch(write, leader, "fails with " + e.getMessage(), e);
+        }
+        if (outcome.changedRows() != write.changedRows()) {
+            String difference = "changes " + outcome.changedRows() + " rows instead of " + write.changedRows();
+            throw mismatch(write, leader, difference, null);
+        }
+        if (isCompared && !expected.equals(outcome.checksum())) {
+            throw mismatch(write, leader, "gives other rows", null);
+        }
+    }
+
+    private WriteEngine.Outcome run(Write write, long dateMs, WriteEngine.Purpose purpose) throws SQLException {
+        engine.fullText.flushBefore(write.sql());
+        engine.useSettings(write.settings());
+        Long lastRowId = write.lastRowId();
+        if (lastRowId != null) {
+            engine.scratch.setLastRowId(lastRowId);
+        }
+        engine.functions.use(dateMs, write.inputs());
+        engine.schema.facts(); // any reload must precede the compilation
+        Compiled statement = engine.pool.take(write.sql());
+        try {
+            return engine.run(statement, write.values(), purpose);
+        } finally {
+            engine.pool.release(statement);
+        }
+    }
+
+    private EffectMismatchException mismatch(
+            Write write, SqlCode leader, String difference, @Nullable SQLException cause) {
+        String leaderVersion = leader.sqliteVersion();
+        String finding =
+                "The statement " + SqlText.excerpt(write.sql()) + " " + difference + ". This member has SQLite "
+                        + engine.code.sqliteVersion() + ", and the leader had " + leaderVersion + ". ";
+        String remedy = leaderVersion.equals(engine.code.sqliteVersion())
+                ? "Declare the same functions and collations on all members, with results that depend only on their"
+                        + " arguments."
+                : "Start this member with sqlite-jdbc " + leaderVersion + ".x. To change the driver anyway, stop all"
+                        + " members gracefully once they are healthy, and start them all with the new one.";
+        return new EffectMismatchException(finding + remedy, cause);
+    }
+}
