@@ -145,7 +145,15 @@ public final class StateMachineRunner
         this.stuck = new StuckMonitor(node, resources.loops(), monitor, this, machines, timeout);
         this.initialFiles = new InitialFilesComparison(node, loop, machines, this, snapshotCopier, this::recover);
         this.reader = new MachineReader(
-                resources, node.commitIndex(), machines, halts, indexWaiters, this::holdsReads, timeout, abandoned);
+                resources,
+                node.commitIndex(),
+                machines,
+                halts,
+                indexWaiters,
+                this::holdsReads,
+                this::isAboutToResume,
+                timeout,
+                abandoned);
         this.snapshots = new SnapshotScheduler(
                 node,
                 resources,
@@ -182,6 +190,10 @@ public final class StateMachineRunner
 
     private boolean holdsReads(int machine) {
         return initialFiles.holdsReads(machine) || evaluator.holdsReads(machine);
+    }
+
+    private boolean isAboutToResume(int machine) {
+        return mismatchRepair.isAboutToEnd(halts.of(machine));
     }
 
     /** Drops the entries that are cached for the state machines. Called by any thread. */

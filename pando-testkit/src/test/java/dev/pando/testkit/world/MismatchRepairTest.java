@@ -38,6 +38,15 @@ final class MismatchRepairTest extends EvaluationScenario {
     }
 
     @Test
+    void readWaitsForTheFirstRepair() {
+        disagreeOn(third);
+
+        cluster.await(submit(leader, "different"));
+
+        assertThat(stateOf(third)).isEqualTo("different");
+    }
+
+    @Test
     void secondMismatchKeepsTheMemberUnreadyForItsBackoff() {
         disagreeOn(third);
         write("different");

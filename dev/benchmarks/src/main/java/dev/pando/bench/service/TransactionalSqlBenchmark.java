@@ -35,8 +35,8 @@ public final class TransactionalSqlBenchmark {
     private static final int TURN_SECONDS = 5;
     private static final String NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT %d) ";
     private static final String SCHEMA = "CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT);"
-            + " CREATE TABLE counts (id INTEGER PRIMARY KEY, n, name); CREATE TABLE sessions (expires TEXT);"
-            + " CREATE VIRTUAL TABLE docs USING fts5(body)";
+            + " CREATE TABLE counts (id INTEGER PRIMARY KEY, n, name); CREATE TABLE sessions (expires TEXT);";
+    private static final String DOCUMENTS = "CREATE VIRTUAL TABLE docs USING fts5(body)";
     private static final String SESSIONS = NUMBERS.formatted(200_000)
             + "INSERT INTO sessions SELECT datetime(4000000000 + 61 * i, 'unixepoch') FROM n";
     private static final String FULL_TEXT = "20,000 batched inserts into FTS5";
@@ -131,8 +131,9 @@ public final class TransactionalSqlBenchmark {
                         .start("127.0.0.1:0");
                 Connection plain = DriverManager.getConnection(
                         "jdbc:sqlite:" + directory.resolve("plain.db") + "?journal_mode=WAL&synchronous=OFF")) {
-            plain.createStatement().executeUpdate(SCHEMA + ";" + SESSIONS);
+            plain.createStatement().executeUpdate(SCHEMA + DOCUMENTS + ";" + SESSIONS);
             SERVICE.of(member).submit(new Run(SESSIONS));
+            SERVICE.of(member).submit(new Run(DOCUMENTS));
             for (String work : List.of(
                     "DELETE FROM sessions WHERE datetime(expires) < datetime('now')",
                     "SELECT count(*) FROM sessions WHERE julianday(expires) < julianday('now')",

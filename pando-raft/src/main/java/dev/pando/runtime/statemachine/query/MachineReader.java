@@ -64,6 +64,7 @@ public final class MachineReader {
     private final HaltController halts;
     private final AppliedIndexWaiters waiters;
     private final IntPredicate holdsReads;
+    private final IntPredicate isAboutToResume;
     private final WaitingQueries waiting;
     private final RunningQueries running;
     private final ConcurrentReads concurrent;
@@ -85,7 +86,10 @@ public final class MachineReader {
 
     private volatile @Nullable CleanupSubmitter submitter;
 
-    /** @param holdsReads tests whether the reads of a state machine, given by its id, wait for its initial state */
+    /**
+     * @param holdsReads tests whether the reads of a state machine, given by its id, wait for its initial state
+     * @param isAboutToResume tests whether its reads wait for the end of its halt
+     */
     public MachineReader(
             NodeResources resources,
             long startIndex,
@@ -93,11 +97,13 @@ public final class MachineReader {
             HaltController halts,
             AppliedIndexWaiters waiters,
             IntPredicate holdsReads,
+            IntPredicate isAboutToResume,
             CallTimeout timeout,
             AbandonedRuns abandoned) {
         this.timeout = timeout;
         this.startIndex = startIndex;
         this.holdsReads = holdsReads;
+        this.isAboutToResume = isAboutToResume;
         this.transactional = resources.config().options().machines().stream()
                 .filter(spec -> MachineKinds.isTransactional(spec.type().kind()))
                 .map(spec -> spec.type().id())
@@ -373,7 +379,7 @@ public final class MachineReader {
 
         void begin(long index) {
             boolean isHeld = holdsReads.test(query.machine()) && obstacle(query.machine(), index) == null;
-            if (isHeld && !result.isDone()) {
+            if ((isHeld || isAboutToResume.test(query.machine())) && !result.isDone()) {
                 loop.schedule(UNDECIDED_RETRY_NANOS, () -> start(index));
                 return;
             }

@@ -6,7 +6,9 @@ import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
 import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * new leader may run other code, and so ends the back-off. Runs on the state machine loop.
  */
 public final class MismatchRepair {
+    /** How long reads wait for a repair without a back-off, before they fail with the halt. */
+    private static final long READ_HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final NodeResources resources;
     private final EventLoop loop;
     private final HaltController halts;
@@ -32,6 +37,9 @@ public final class MismatchRepair {
 
         /** The end of the log when the last repair began. The copied snapshot may not reach that far. */
         long knownIndex;
+
+        /** The time until which reads wait for the {@link #scheduled} repair. */
+        long holdUntilNanos;
 
         Repairs(long term) {
             this.term = term;
@@ -60,6 +68,14 @@ public final class MismatchRepair {
         }
     }
 
+    /** Returns whether a halt is likely to end so soon that reads should wait. */
+    public boolean isAboutToEnd(@Nullable Halt halt) {
+        Repairs repairs = halt == null ? null : byMachine.get(halt.machine());
+        return repairs != null
+                && Objects.equals(halt, repairs.scheduled)
+                && loop.nanoTime() - repairs.holdUntilNanos < 0;
+    }
+
     private Repairs repairsIn(long term, int machine) {
         Repairs repairs = byMachine.get(machine);
         if (repairs == null || repairs.term < term) {
@@ -76,6 +92,7 @@ public final class MismatchRepair {
         repairs.scheduled = halt;
         boolean isNewEffect = halt.index() > repairs.knownIndex;
         long delayNanos = isNewEffect ? repairs.backoff.nextDelayNanos(loop.nanoTime()) : 0;
+        repairs.holdUntilNanos = loop.nanoTime() + (delayNanos == 0 ? READ_HOLD_NANOS : 0);
         loop.schedule(delayNanos, () -> begin(halt, repairs));
     }
 
@@ -88,6 +105,8 @@ public final class MismatchRepair {
         snapshots.resumeChecks();
         if (halt.isEndedBy(snapshots.coveredIndex())) {
             recover.run(); // the member has already copied a snapshot, in order to compact its log
+        } else {
+            snapshots.copyIfDue();
         }
     }
 }

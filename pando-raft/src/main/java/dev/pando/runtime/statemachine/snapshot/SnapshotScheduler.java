@@ -350,7 +350,7 @@ public final class SnapshotScheduler {
     }
 
     /** A halted member cannot take a snapshot, so it compacts its log with the leader's. */
-    private void copyIfDue() {
+    public void copyIfDue() {
         List<Halt> current = halts.all();
         long neededIndex = halts.neededSnapshotIndex();
         if (!current.isEmpty() && (neededIndex != 0 || (entries > 0 && isDueDespiteHalt(1, age())))) {

@@ -99,8 +99,11 @@ final class DriverVersionsTest {
             deploy(index, !isOld[index], crashes);
             awaitAllReady();
             if (random.nextBoolean()) {
-                cluster.member(index)
-                        .transferLeadership(cluster.member(index).self().id());
+                // The leader may not know yet that the member is healthy again. Any leader serves the test.
+                Member next = cluster.member(index);
+                next.transferLeadershipAsync(next.self().id())
+                        .exceptionally(rejected -> null)
+                        .join();
             }
             for (int i = 0; i < 6; i++) {
                 List<String> statements = i == 3 ? DIFFERENT : EQUAL;

@@ -70,6 +70,10 @@ final class ReplacedFunctionsTest extends RecordedFixture {
     }
 
     private static String timeValue(SplittableRandom random) {
+        if (random.nextInt(20) == 0) {
+            List<String> others = List.of("2460000", "2460000.7", "NULL", "''", "x'323030312d30322d3033'", "'12:30'");
+            return others.get(random.nextInt(others.size()));
+        }
         if (random.nextInt(5) == 0) {
             return random.nextLong(-1_000_000_000, 260_000_000_000L) + ", 'unixepoch'";
         }

@@ -59,10 +59,9 @@ public final class ChangedRows implements SQLiteUpdateListener {
         private final long hash;
 
         private Table(String name, SchemaFacts schema) {
-            String upper = name.toUpperCase(Locale.ROOT);
-            String suffix = schema.shadowSuffixOf(upper);
+            String suffix = schema.hasVirtualTables() ? schema.shadowSuffixOf(name.toUpperCase(Locale.ROOT)) : null;
             this.name = name;
-            this.isChecked = suffix == null ? !upper.startsWith("SQLITE_") : CHECKED_SUFFIXES.contains(suffix);
+            this.isChecked = suffix == null ? !name.startsWith("sqlite_") : CHECKED_SUFFIXES.contains(suffix);
             this.hash = Hashes.add(0, name);
         }
     }

@@ -1,9 +1,11 @@
 package dev.pando.sqlite.internal.transactional.engine;
 
 import dev.pando.sqlite.internal.connection.SqlFunction;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.Month;
 import java.time.Year;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * own function on a second connection takes several times as long. Stateless.
  */
 final class CommonDates {
+    /** The functions that need only a time value. */
+    static final List<String> OF_ONE_VALUE = List.of("date", "time", "datetime", "julianday", "unixepoch");
+
     private static final long UNKNOWN = Long.MIN_VALUE;
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 60 * MINUTE_MS;
@@ -25,12 +30,26 @@ final class CommonDates {
     private static final int DATE_LENGTH = "2001-02-03".length();
     private static final int MAX_AMOUNT_DIGITS = 6;
 
+    /** The bounds of each character in a result of {@code datetime}. */
+    private static final byte[] LOWEST = "1000-00-00 00:00:00".getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] HIGHEST = "9999-19-39 29:59:59".getBytes(StandardCharsets.US_ASCII);
+
     private CommonDates() {}
+
+    /** Like {@link #call(String, Object[])}, for one time value in text. */
+    static @Nullable Object call(String function, byte[] value) {
+        if (function.equals("datetime") && isNormal(value)) {
+            return new String(value, StandardCharsets.ISO_8859_1);
+        }
+        long timeMs = parse(value);
+        return isInRange(timeMs) ? resultOf(function, timeMs) : null;
+    }
 
     /**
      * Returns the result of a call, or null if SQLite must compute it.
      *
-     * @param arguments each a {@code Long} or a {@code String}
+     * @param arguments each a {@code Long}, or a text as a {@code byte[]}
      */
     static @Nullable Object call(String function, Object[] arguments) {
         int position = SqlFunction.firstTimeOf(function);
@@ -38,30 +57,53 @@ final class CommonDates {
         if (timeMs == UNKNOWN) {
             return null;
         }
+        return position == 0 ? resultOf(function, timeMs) : format(textOf(arguments[0]), timeMs);
+    }
+
+    /** Returns true only if {@code datetime} returns a text unchanged. It misses a few such texts, in order to be fast. */
+    private static boolean isNormal(byte[] text) {
+        if (text.length != LOWEST.length) {
+            return false;
+        }
+        int outOfRange = 0;
+        for (int i = 0; i < LOWEST.length; i++) {
+            outOfRange |= (text[i] - LOWEST[i]) | (HIGHEST[i] - text[i]);
+        }
+        int month = 10 * text[5] + text[6] - 11 * '0';
+        int day = 10 * text[8] + text[9] - 11 * '0';
+        int hour = 10 * text[11] + text[12] - 11 * '0';
+        return outOfRange >= 0 && month >= 1 && month <= 12 && day >= 1 && day <= 28 && hour < 24;
+    }
+
+    private static @Nullable Object resultOf(String function, long timeMs) {
         return switch (function) {
             case "julianday" -> Double.valueOf((timeMs + JULIAN_EPOCH_MS) / (double) DAY_MS);
             case "unixepoch" -> Long.valueOf(Math.floorDiv(timeMs, 1_000));
             case "date" -> format("%Y-%m-%d", timeMs);
             case "time" -> format("%H:%M:%S", timeMs);
             case "datetime" -> format("%Y-%m-%d %H:%M:%S", timeMs);
-            case "strftime" -> arguments[0] instanceof String pattern ? format(pattern, timeMs) : null;
             default -> null;
         };
+    }
+
+    /** Only ASCII can be common, so other characters need no decoding. A number gives an empty text. */
+    private static String textOf(Object argument) {
+        return argument instanceof byte[] bytes ? new String(bytes, StandardCharsets.ISO_8859_1) : "";
     }
 
     /** Returns a time value after its modifiers, in milliseconds since the epoch. */
     private static long timeOf(Object[] arguments, int position) {
         int next = position + 1;
         long timeMs = UNKNOWN;
-        if (arguments[position] instanceof String text) {
+        if (arguments[position] instanceof byte[] text) {
             timeMs = parse(text);
-        } else if (next < arguments.length && arguments[next].equals("unixepoch")) {
+        } else if (next < arguments.length && textOf(arguments[next]).equals("unixepoch")) {
             long seconds = (Long) arguments[position];
             timeMs = seconds >= 0 && seconds < END_MS / 1_000 ? seconds * 1_000 : UNKNOWN;
             next++;
         }
         for (; next < arguments.length && isInRange(timeMs); next++) {
-            timeMs = arguments[next] instanceof String modifier ? modify(timeMs, modifier) : UNKNOWN;
+            timeMs = modify(timeMs, textOf(arguments[next]));
         }
         return isInRange(timeMs) ? timeMs : UNKNOWN;
     }
@@ -71,32 +113,37 @@ final class CommonDates {
     }
 
     /** Parses a valid date, which a space or {@code T} and a time of day may follow. */
-    private static long parse(String text) {
-        if (text.length() < DATE_LENGTH || text.charAt(4) != '-' || text.charAt(7) != '-') {
+    private static long parse(byte[] text) {
+        if (!hasValidDate(text)) {
             return UNKNOWN;
+        }
+        long day = LocalDate.of(number(text, 0, 4), number(text, 5, 7), number(text, 8, 10))
+                .toEpochDay();
+        long msOfDay = text.length == DATE_LENGTH ? 0 : parseTimeOfDay(text);
+        return msOfDay == UNKNOWN ? UNKNOWN : day * DAY_MS + msOfDay;
+    }
+
+    private static boolean hasValidDate(byte[] text) {
+        if (text.length < DATE_LENGTH || text[4] != '-' || text[7] != '-') {
+            return false;
         }
         int year = number(text, 0, 4);
         int month = number(text, 5, 7);
         int day = number(text, 8, 10);
-        if (year < 0
-                || month < 1
-                || month > 12
-                || day < 1
-                || day > Month.of(month).length(Year.isLeap(year))) {
-            return UNKNOWN;
+        if (year < 1000 || month < 1 || month > 12 || day < 1) {
+            return false;
         }
-        long msOfDay = text.length() == DATE_LENGTH ? 0 : parseTimeOfDay(text);
-        return msOfDay == UNKNOWN ? UNKNOWN : LocalDate.of(year, month, day).toEpochDay() * DAY_MS + msOfDay;
+        return day <= 28 || day <= Month.of(month).length(Year.isLeap(year));
     }
 
     /** Parses the rest of {@code 2001-02-03 04:05:06}, with an optional {@code .789} and {@code Z}. */
-    private static long parseTimeOfDay(String text) {
-        int end = text.length() - (text.charAt(text.length() - 1) == 'Z' ? 1 : 0);
-        boolean hasFraction = end == 23 && text.charAt(19) == '.';
-        if ((end != 19 && !hasFraction) || text.charAt(13) != ':' || text.charAt(16) != ':') {
+    private static long parseTimeOfDay(byte[] text) {
+        int end = text.length - (text[text.length - 1] == 'Z' ? 1 : 0);
+        boolean hasFraction = end == 23 && text[19] == '.';
+        if ((end != 19 && !hasFraction) || text[13] != ':' || text[16] != ':') {
             return UNKNOWN;
         }
-        boolean hasSeparator = text.charAt(DATE_LENGTH) == ' ' || text.charAt(DATE_LENGTH) == 'T';
+        boolean hasSeparator = text[DATE_LENGTH] == ' ' || text[DATE_LENGTH] == 'T';
         int hour = number(text, 11, 13);
         int minute = number(text, 14, 16);
         int second = number(text, 17, 19);
@@ -106,10 +153,10 @@ final class CommonDates {
     }
 
     /** Returns -1 unless all characters in the range are digits. */
-    private static int number(String text, int start, int end) {
+    private static int number(byte[] text, int start, int end) {
         int number = 0;
         for (int i = start; i < end; i++) {
-            int digit = text.charAt(i) - '0';
+            int digit = text[i] - '0';
             if (digit < 0 || digit > 9) {
                 return -1;
             }
@@ -130,8 +177,9 @@ final class CommonDates {
     /** Applies a modifier such as {@code +30 days}. */
     private static long shift(long timeMs, String modifier) {
         int start = modifier.startsWith("+") || modifier.startsWith("-") ? 1 : 0;
+        byte[] bytes = modifier.getBytes(StandardCharsets.ISO_8859_1);
         int space = modifier.indexOf(' ');
-        int amount = space > start && space - start <= MAX_AMOUNT_DIGITS ? number(modifier, start, space) : -1;
+        int amount = space > start && space - start <= MAX_AMOUNT_DIGITS ? number(bytes, start, space) : -1;
         long unitMs =
                 switch (modifier.substring(space + 1)) {
                     case "second", "seconds" -> 1_000;

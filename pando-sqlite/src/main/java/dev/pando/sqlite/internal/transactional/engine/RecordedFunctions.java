@@ -6,7 +6,6 @@ import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.SqlFunction;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -61,6 +60,9 @@ public final class RecordedFunctions {
         for (String name : SqlFunction.OF_TIME) {
             new TimeFunction(name).defineOn(link, name, SqlFunction.arityOf(name), SqlFunction.FLAG_DETERMINISTIC);
         }
+        for (String name : CommonDates.OF_ONE_VALUE) {
+            new PlainTimeFunction(name).defineOn(link, name, 1, SqlFunction.FLAG_DETERMINISTIC);
+        }
         CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, 0, arguments -> clock(name)));
     }
 
@@ -109,14 +111,28 @@ public final class RecordedFunctions {
             for (int i = 0; i < arguments.length; i++) {
                 switch (value_type(i)) {
                     case Codes.SQLITE_INTEGER -> arguments[i] = value_long(i);
-                    // The driver returns bytes faster than text, and only ASCII can be common.
-                    case Codes.SQLITE_TEXT -> arguments[i] = new String(bytesAt(i), StandardCharsets.ISO_8859_1);
+                    case Codes.SQLITE_TEXT -> arguments[i] = bytesAt(i); // the driver returns bytes faster than text
                     default -> {
                         return null;
                     }
                 }
             }
             return CommonDates.call(name, arguments);
+        }
+    }
+
+    /** A time function without modifiers. It saves two calls of the driver, which are most of a row's time. */
+    private final class PlainTimeFunction extends SqlFunction {
+        private final String name;
+
+        PlainTimeFunction(String name) {
+            this.name = name;
+        }
+
+        @Override
+        protected void xFunc() throws SQLException {
+            Object common = CommonDates.call(name, bytesAt(0));
+            returnValue(common != null ? common : time(name, arguments()));
         }
     }
 
