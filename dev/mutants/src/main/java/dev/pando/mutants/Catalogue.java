@@ -42,6 +42,7 @@ final class Catalogue {
                     RecipeResourceMutants.ALL,
                     CheckpointMutants.ALL,
                     RecordedSqlMutants.ALL,
+                    CheckedEffectMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
                     GroupClientMutants.ALL,

@@ -45,7 +45,8 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-last-row-id-is-local",
                     "Each member uses its own last_insert_rowid().",
-                    SQLITE.edit("internal/transactional/engine/WriteEngine", "scratch.setLastRowId(lastRowId);", "")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/Replayer", "engine.scratch.setLastRowId(lastRowId);", "")),
             Mutant.of(
                     "transaction-sql-counters-are-local",
                     "Each member uses its own changes().",
@@ -81,7 +82,7 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-full-text-resets-the-row-id",
                     "FTS3 and FTS4 make each generated key 0.",
-                    SQLITE.edit("internal/transactional/engine/WriteEngine", "scratch.setLastRowId(ofWrite);", "")),
+                    SQLITE.edit("internal/transactional/engine/FullTextBuffers", "scratch.setLastRowId(ofWrite);", "")),
             Mutant.of(
                     "transaction-sql-full-text-option-stays-cached",
                     "The leader ranks with an option that was rolled back.",
@@ -133,17 +134,17 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-setting-outlives-its-handler",
                     "A pragma also applies to the next handler.",
-                    SQLITE.edit("internal/transactional/EvaluationTransaction", "engine.useSettings(0);", "")),
+                    SQLITE.edit("internal/transactional/EvaluationTransaction", "engine.resetSettings();", "")),
             Mutant.of(
                     "transaction-sql-setting-is-not-replayed",
                     "Members ignore the handler's pragmas.",
-                    SQLITE.edit("internal/transactional/engine/WriteEngine", "useSettings(write.settings());", "")),
+                    SQLITE.edit("internal/transactional/engine/Replayer", "engine.useSettings(write.settings());", "")),
             Mutant.of(
                     "transaction-sql-batch-is-not-restored",
                     "After OR ROLLBACK, handlers miss the batch's earlier changes.",
                     SQLITE.edit(
                             "internal/transactional/EvaluationTransaction",
-                            "engine.replay(earlier.changes, earlier.dateMs)",
+                            "engine.replayer.replay(earlier.changes, earlier.dateMs)",
                             "{}")),
             Mutant.of(
                     "transaction-sql-or-rollback-keeps-the-transaction",
@@ -154,7 +155,7 @@ final class RecordedSqlMutants {
                     "Members apply a migration with foreign keys on.",
                     SQLITE.edit(
                             "internal/transactional/RecordedDatabase",
-                            "new ChangesReader(changes).hasForeignKeys()",
+                            "header.hasForeignKeys()",
                             "enforcesForeignKeys")),
             Mutant.of(
                     "transaction-sql-keys-switch-within-a-batch",
@@ -163,8 +164,7 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-statistics-stay-cached",
                     "A running member plans with statistics that were deleted.",
-                    SQLITE.edit(
-                            "internal/transactional/engine/SchemaCache", "link.set(\"writable_schema = RESET\");", "")),
+                    SQLITE.edit("internal/transactional/engine/SchemaCache", "link.reloadSchema();", "")),
             Mutant.of(
                     "transaction-sql-shadow-table-stays-cached",
                     "A running member ignores a write to a full-text index's tables.",
@@ -189,9 +189,7 @@ final class RecordedSqlMutants {
                     "transaction-sql-highest-row-id-is-accepted",
                     "A table can make SQLite choose random row ids.",
                     SQLITE.edit(
-                            "internal/transactional/RowChecks",
-                            "table.getValue().getMax() == Long.MAX_VALUE",
-                            "false")),
+                            "internal/transactional/RowChecks", "table.rowIds.getMax() == Long.MAX_VALUE", "false")),
             Mutant.of(
                     "transaction-sql-records-are-writable",
                     "A handler can write to Pando's tables.",
@@ -203,9 +201,9 @@ final class RecordedSqlMutants {
                     "transaction-sql-row-count-is-not-compared",
                     "A member whose rows differ keeps applying.",
                     SQLITE.edit(
-                            "internal/transactional/engine/WriteEngine",
-                            "changedRows != write.changedRows()",
-                            "false")),
+                            "internal/transactional/engine/Replayer",
+                            "if (changedRows != write.changedRows())",
+                            "if (false)")),
             Mutant.of(
                     "transaction-sql-close-keeps-the-transaction",
                     "Closing a connection rolls nothing back.",
