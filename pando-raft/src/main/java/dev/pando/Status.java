@@ -307,7 +307,15 @@ public record Status(
              *
              * @since 0.7
              */
-            HANDLER;
+            HANDLER,
+
+            /**
+             * A transactional service cannot reproduce the leader's result on this member. Unlike the other kinds, this
+             * one halts the service until the member has copied a checkpoint.
+             *
+             * @since 0.7
+             */
+            MISMATCH;
 
             /** Returns the name that the CLI, the HTTP API and the metrics use, such as {@code snapshot}. */
             public String label() {

@@ -211,6 +211,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
+    public String replayCode() {
+        return store.replayCode();
+    }
+
+    @Override
     public boolean takeCheckpointRequest() {
         return store.takeCheckpointRequest();
     }

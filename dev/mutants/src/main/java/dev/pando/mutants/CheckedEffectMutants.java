@@ -16,7 +16,7 @@ final class CheckedEffectMutants {
                     "A member serves other rows than the leader saw.",
                     SQLITE.edit(
                             "internal/transactional/engine/Replayer",
-                            "isCompared && !expected.equals(outcome.checksum())",
+                            "isCompared && !Objects.equals(expected, outcome.checksum())",
                             "false")),
             Mutant.of(
                     "transaction-sql-checksum-misses-keys",

@@ -65,6 +65,11 @@ public interface Evaluator<R> {
         return false;
     }
 
+    /** Describes, on one line, the code on which applying depends. A checkpoint is due when it has changed. */
+    default String replayCode() {
+        return "";
+    }
+
     /** Like {@link #applyEffect}, for an effect that a kept directory already holds. Changes no state. */
     default R resultOf(ByteBuffer effect) {
         throw new IllegalStateException("The state machine keeps no directory.");

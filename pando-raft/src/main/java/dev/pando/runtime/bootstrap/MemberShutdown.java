@@ -36,7 +36,7 @@ record MemberShutdown(
         if (components.machines != null) {
             components.machines.close(reason);
             if (cause == null) { // after a failure, the directory may no longer be this member's
-                components.machines.saveProgress();
+                components.machines.saveProgress(/* mayResume= */ !member.hasLeft());
             }
         }
         resources.loops().abandonLongTasks(reason);

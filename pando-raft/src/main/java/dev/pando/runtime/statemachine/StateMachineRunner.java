@@ -168,7 +168,8 @@ public final class StateMachineRunner
         this.divergences = new DivergenceHalts(resources, machines, halts, snapshots, this::recover);
         this.skipTargets = new SkipTargets(machines.skips(), halts, snapshots, indexWaiters, this::progress);
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
-        this.mismatchRepair = new MismatchRepair(resources, halts, snapshots, this::recover);
+        this.mismatchRepair =
+                new MismatchRepair(resources, machines, halts, monitor.failures(), snapshots, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots, batchLimit);
         this.evaluator = new BatchEvaluator(
@@ -510,10 +511,12 @@ public final class StateMachineRunner
     }
 
     /** Records which entries the state machines have applied. Called at a clean stop, before {@link #closeInstances}. */
-    public void saveProgress() {
+    public void saveProgress(boolean mayResume) {
         loop.execute(() -> {
             history.close(appliedIndex());
-            machines.keepFiles();
+            if (mayResume) {
+                machines.keepFiles();
+            }
         });
     }
 

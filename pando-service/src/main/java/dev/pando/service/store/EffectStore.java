@@ -84,6 +84,11 @@ public interface EffectStore<W, V> extends OpenStore {
         return false;
     }
 
+    /** See {@link Evaluator#replayCode}. */
+    default String replayCode() {
+        return "";
+    }
+
     /** See {@link Evaluator#takeCheckpointRequest}. */
     default boolean takeCheckpointRequest() {
         return false;

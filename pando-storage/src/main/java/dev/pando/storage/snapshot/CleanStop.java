@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param index the last entry that the files include
  * @param term the term of that entry
  * @param replayNanos the estimated time that a replay from the snapshot would take
+ * @param code describes the code that has applied the entries, on one line
  */
-public record CleanStop(String cluster, long snapshotIndex, long index, long term, long replayNanos) {
+public record CleanStop(String cluster, long snapshotIndex, long index, long term, long replayNanos, String code) {
     static final String FILE_NAME = "pando-clean-stop";
 
     private static final String TITLE = "pando-clean-stop ";
@@ -63,6 +64,7 @@ public record CleanStop(String cluster, long snapshotIndex, long index, long ter
         text.add("index " + index);
         text.add("term " + term);
         text.add("replay-nanos " + replayNanos);
+        text.add("code " + code);
         files.forEach(file -> text.add(FILE + " " + file));
         return ChecksummedText.encode(text.toString());
     }
@@ -88,7 +90,8 @@ public record CleanStop(String cluster, long snapshotIndex, long index, long ter
                 Long.parseLong(text.required("snapshot")),
                 Long.parseLong(text.required("index")),
                 Long.parseLong(text.required("term")),
-                Long.parseLong(text.required("replay-nanos")));
+                Long.parseLong(text.required("replay-nanos")),
+                text.required("code"));
     }
 
     private static List<String> describeFiles(Disk disk, Path directory) throws IOException {

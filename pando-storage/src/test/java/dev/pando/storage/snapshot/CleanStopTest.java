@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class CleanStopTest {
-    private static final CleanStop STOP = new CleanStop("cluster", 3, 9, 2, 7);
+    private static final CleanStop STOP = new CleanStop("cluster", 3, 9, 2, 7, "code");
 
     private final Disk disk = new FileDisk();
 

@@ -58,7 +58,12 @@ final class MismatchRepairTest extends EvaluationScenario {
         assertThat(member(third).briefStatus().machines().orElseThrow().details())
                 .anyMatch(machine -> machine.trouble().contains("The results differ."));
         assertThatThrownBy(() -> stateOf(third)).hasStackTraceContaining("cannot reproduce");
+        assertThat(cluster.await(member(leader).clusterStatus()).failures())
+                .anyMatch(
+                        failure -> failure.member().equals(member(third).self().id())
+                                && failure.message().contains("The results differ."));
         cluster.runFor(60_000);
+        assertThat(member(third).status().failures()).isEmpty();
         assertFinalState("different different2 a");
     }
 

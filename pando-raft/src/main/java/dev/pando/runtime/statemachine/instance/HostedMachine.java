@@ -307,6 +307,11 @@ public final class HostedMachine<C, R> {
         return evaluator != null && evaluator.hasCostlyReplay();
     }
 
+    /** See {@link Evaluator#replayCode}. */
+    public String replayCode() {
+        return evaluator == null ? "" : evaluator.replayCode();
+    }
+
     /** See {@link Evaluator#takeCheckpointRequest}. */
     public boolean takeCheckpointRequest() {
         return evaluator != null && evaluator.takeCheckpointRequest();

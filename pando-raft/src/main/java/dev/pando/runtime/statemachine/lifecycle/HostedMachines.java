@@ -211,8 +211,11 @@ public final class HostedMachines {
         }
         endBatch();
         for (HostedMachine<?, ?> machine : sorted) {
-            if (machine.hasCostlyReplay() && halts.of(machine.id()) == null && corruptFile() == null) {
-                lifecycle.keepAtStop(machine, state, replayCost.nanos());
+            Halt halt = halts.of(machine.id());
+            boolean isExact = halt == null || halt.reason() == Halt.Reason.MISMATCH; // then rebuilt up to its halt
+            if (machine.hasCostlyReplay() && isExact && corruptFile() == null) {
+                lifecycle.keepAtStop(
+                        machine, state, halt == null ? state.index() : halt.index() - 1, replayCost.nanos());
             }
         }
     }
@@ -309,6 +312,9 @@ public final class HostedMachines {
             CleanStop stop = machine.keptSince();
             if (stop != null && stop.snapshotIndex() == resources.snapshotIndex()) {
                 replayCost.add(Math.max(0, stop.replayNanos() - replayCost.nanos())); // each record has the whole cost
+            }
+            if (stop != null && !stop.code().equals(machine.replayCode())) {
+                replayCost.requestCheckpoint(); // after a crash, this code may not reproduce the kept entries
             }
         } else {
             loader.haltAsUnusable(machine, resources.snapshotIndex(), InstanceRecord.SHARED);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * starts from its checkpoint. Runs on the state machine loop.
  */
 final class KeptFiles {
+    private static final long NO_TERM = -1;
+
     private final NodeResources resources;
 
     /** The directories of state machines are on the real file system, even if the member's disk is simulated. */
@@ -31,13 +34,29 @@ final class KeptFiles {
         this.resources = resources;
     }
 
-    /** Returns the record for an instance that has applied the log up to a state. */
-    CleanStop describe(HostedMachine<?, ?> machine, AppliedState state, long replayNanos) {
+    /** Returns the record for an instance that has applied the log up to an index; empty if its term is unknown. */
+    Optional<CleanStop> describe(HostedMachine<?, ?> machine, AppliedState state, long index, long replayNanos) {
         CleanStop earlier = machine.keptSince();
-        if (earlier != null && earlier.index() > state.index()) {
-            return earlier; // the member stops before it has passed the entries that the files hold
+        if (earlier != null && earlier.index() > index) {
+            return Optional.of(earlier); // the member stops before it has passed the entries that the files hold
         }
-        return new CleanStop(cluster(), resources.snapshotIndex(), state.index(), state.term(), replayNanos);
+        long term;
+        try {
+            term = index == state.index() ? state.term() : termAt(index);
+        } catch (IOException e) {
+            term = NO_TERM; // the scrubber reports any corruption
+        }
+        CleanStop stop =
+                new CleanStop(cluster(), resources.snapshotIndex(), index, term, replayNanos, machine.replayCode());
+        return term == NO_TERM ? Optional.empty() : Optional.of(stop);
+    }
+
+    private long termAt(long index) throws IOException {
+        if (index <= resources.snapshotIndex() || index > resources.store().lastIndex()) {
+            return NO_TERM;
+        }
+        List<LogEntry> entries = resources.store().read(index, index, /* maxBytes= */ 1);
+        return entries.isEmpty() ? NO_TERM : entries.get(0).term();
     }
 
     /** Closes an instance, and leaves its directory. After a failure, the directory has no valid record. */
@@ -74,14 +93,7 @@ final class KeptFiles {
         if (snapshot.index() < stop.snapshotIndex() || snapshot.index() > stop.index()) {
             return false;
         }
-        if (snapshot.index() == stop.index()) {
-            return snapshot.term() == stop.term();
-        }
-        if (resources.store().lastIndex() < stop.index()) {
-            return false;
-        }
-        List<LogEntry> last = resources.store().read(stop.index(), stop.index(), /* maxBytes= */ 1);
-        return !last.isEmpty() && last.get(0).term() == stop.term();
+        return stop.term() == (snapshot.index() == stop.index() ? snapshot.term() : termAt(stop.index()));
     }
 
     private String cluster() {

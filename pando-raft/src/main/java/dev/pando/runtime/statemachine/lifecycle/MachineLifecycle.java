@@ -148,10 +148,12 @@ public final class MachineLifecycle {
         closeQuietly("A directory of the last stop", directories::deleteKept);
     }
 
-    /** Makes {@link #stop} leave an instance's directory, which holds the log up to a state. */
-    void keepAtStop(HostedMachine<?, ?> machine, AppliedState state, long replayNanos) {
+    /** Makes {@link #stop} leave an instance's directory, which holds the log up to an index. */
+    void keepAtStop(HostedMachine<?, ?> machine, AppliedState state, long index, long replayNanos) {
         if (directories.arePermanent()) {
-            cleanStops.put(machine.id(), keptFiles.describe(machine, state, replayNanos));
+            keptFiles
+                    .describe(machine, state, index, replayNanos)
+                    .ifPresent(stop -> cleanStops.put(machine.id(), stop));
         }
     }
 

@@ -1,9 +1,13 @@
 package dev.pando.runtime.statemachine.remedy;
 
+import dev.pando.Status.Failure;
+import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.metrics.OngoingFailures;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
+import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
 import java.util.Map;
 import java.util.Objects;
@@ -22,10 +26,17 @@ public final class MismatchRepair {
 
     private final NodeResources resources;
     private final EventLoop loop;
+    private final HostedMachines machines;
     private final HaltController halts;
+    private final OngoingFailures failures;
     private final SnapshotScheduler snapshots;
     private final Runnable recover;
     private final Map<Integer, Repairs> byMachine = new TreeMap<>();
+
+    /** The end of the log when the member started. */
+    private final long startIndex;
+
+    private boolean isReported;
 
     /** One state machine's repairs during one term. */
     private static final class Repairs {
@@ -48,23 +59,36 @@ public final class MismatchRepair {
 
     /** @param recover rebuilds the state machines whose halts the current snapshot ends */
     public MismatchRepair(
-            NodeResources resources, HaltController halts, SnapshotScheduler snapshots, Runnable recover) {
+            NodeResources resources,
+            HostedMachines machines,
+            HaltController halts,
+            OngoingFailures failures,
+            SnapshotScheduler snapshots,
+            Runnable recover) {
         this.resources = resources;
         this.loop = resources.loops().machines;
+        this.machines = machines;
         this.halts = halts;
+        this.failures = failures;
+        this.startIndex = resources.store().lastIndex();
         this.snapshots = snapshots;
         this.recover = recover;
     }
 
     /** Called after each batch, with the term of its last entry. */
     public void check(long term) {
-        if (halts.isEmpty()) {
+        if (halts.isEmpty() && !isReported) {
             return;
         }
+        isReported = false;
         for (Halt halt : halts.all()) {
             if (halt.reason() == Halt.Reason.MISMATCH) {
                 schedule(halt, repairsIn(term, halt.machine()));
+                isReported = true;
             }
+        }
+        if (!isReported) {
+            failures.clear(Failure.Kind.MISMATCH);
         }
     }
 
@@ -90,10 +114,28 @@ public final class MismatchRepair {
             return;
         }
         repairs.scheduled = halt;
+        failures.report(
+                Failure.Kind.MISMATCH,
+                "Service " + halt.name() + " is halted at entry " + halt.index() + ".",
+                Failures.messageOf(Objects.requireNonNull(halt.cause())));
+        if (halt.index() <= startIndex) {
+            loop.execute(() -> rebuildUpTo(halt));
+        }
         boolean isNewEffect = halt.index() > repairs.knownIndex;
         long delayNanos = isNewEffect ? repairs.backoff.nextDelayNanos(loop.nanoTime()) : 0;
         repairs.holdUntilNanos = loop.nanoTime() + (delayNanos == 0 ? READ_HOLD_NANOS : 0);
         loop.schedule(delayNanos, () -> begin(halt, repairs));
+    }
+
+    /**
+     * The log may need one release up to some entry, and another after it. If no member is healthy, the operator can
+     * then only change releases at that entry. A clean stop keeps the state before it, so that state must exist.
+     */
+    private void rebuildUpTo(Halt halt) {
+        if (halt.equals(halts.of(halt.machine())) && machines.get(halt.machine()) == null) {
+            machines.discard(halt.machine());
+            recover.run();
+        }
     }
 
     private void begin(Halt halt, Repairs repairs) {

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a handler's writes, in the format of {@code docs/reference/storage-format.md}. Not thread-safe. */
@@ -24,6 +23,7 @@ public final class Changes {
     static final int HAS_INPUTS = 16;
 
     static final int IS_SAMPLED = 32;
+    static final int LACKS_CHECKSUM = 64;
 
     static final byte NULL = 0;
     static final byte INTEGER = 1;
@@ -62,7 +62,7 @@ public final class Changes {
             putInputs(write);
             putNumber(write.changedRows());
         } else {
-            putChecked(write, Objects.requireNonNull(write.checksum()));
+            putChecked(write, write.checksum());
         }
     }
 
@@ -76,14 +76,22 @@ public final class Changes {
     }
 
     /** Leaves out empty inputs, which nearly pays for the checksum. */
-    private void putChecked(Write write, RowChecksum checksum) {
+    private void putChecked(Write write, @Nullable RowChecksum checksum) {
         boolean hasInputs = write.lastRowId() != null || !write.inputs().isEmpty();
-        putNumber(write.settings() | (hasInputs ? HAS_INPUTS : 0) | (checksum.isSampled() ? IS_SAMPLED : 0));
+        int flags = hasInputs ? HAS_INPUTS : 0;
+        if (checksum == null) {
+            flags |= LACKS_CHECKSUM;
+        } else if (checksum.isSampled()) {
+            flags |= IS_SAMPLED;
+        }
+        putNumber(write.settings() | flags);
         if (hasInputs) {
             putInputs(write);
         }
         putNumber(write.changedRows());
-        reserve(Integer.BYTES).putInt(checksum.value());
+        if (checksum != null) {
+            reserve(Integer.BYTES).putInt(checksum.value());
+        }
     }
 
     private void putInputs(Write write) {

@@ -66,8 +66,9 @@ public final class ChangesReader {
         }
         long changedRows = readNumber();
         boolean isSampled = (flags & Changes.IS_SAMPLED) != 0;
-        RowChecksum checksum = code == null ? null : new RowChecksum(buffer.getInt(), isSampled);
-        int settings = flags & ~(Changes.HAS_INPUTS | Changes.IS_SAMPLED);
+        boolean hasChecksum = code != null && (flags & Changes.LACKS_CHECKSUM) == 0;
+        RowChecksum checksum = hasChecksum ? new RowChecksum(buffer.getInt(), isSampled) : null;
+        int settings = flags & ~(Changes.HAS_INPUTS | Changes.IS_SAMPLED | Changes.LACKS_CHECKSUM);
         return new Write(sql, values, settings, lastRowId, inputs, changedRows, checksum);
     }
 

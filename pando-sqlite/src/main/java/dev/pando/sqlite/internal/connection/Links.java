@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteOpenMode;
 
 /** Opens the connections of one database, closes those that remain, and reports their failures. Thread-safe. */
 public final class Links implements AutoCloseable {
@@ -77,7 +78,8 @@ public final class Links implements AutoCloseable {
     }
 
     private Link open(String location, SQLiteConfig config) {
-        config.enforceForeignKeys(true);
+        boolean isReadOnly = (config.getOpenModeFlags() & SQLiteOpenMode.READONLY.flag) != 0;
+        config.enforceForeignKeys(!isReadOnly || options.enforcesForeignKeys()); // a query may read the setting
         try {
             TrackingConnection connection = new TrackingConnection(location, config.toProperties());
             connection.getConnectionConfig().setAutoCommit(false); // unlike JDBC's method, this begins no transaction
@@ -98,7 +100,7 @@ public final class Links implements AutoCloseable {
         if (Fault.of(cause) == Fault.CORRUPTION
                 && String.valueOf(cause.getMessage()).contains(NOT_DETERMINISTIC)) {
             String message = "An index or a generated column calls a function that is declared with function(). Declare"
-                    + " it with deterministicFunction(): " + cause.getMessage();
+                    + " it with deterministicFunction().";
             return new UncheckedIOException(message, new IOException(cause));
         }
         if (Fault.of(cause) == Fault.CORRUPTION) {

@@ -27,6 +27,10 @@ public final class Compiled extends JDBC4PreparedStatement {
         this.parsed = parsed;
     }
 
+    boolean hasOpenResult() {
+        return rs.isOpen();
+    }
+
     boolean hasColumns() {
         return columnCount > 0;
     }

@@ -73,6 +73,11 @@ public final class StatementPool {
         }
     }
 
+    /** Returns whether a handler may still be reading the result of a statement. */
+    public boolean hasOpenResult() {
+        return lent.stream().anyMatch(Compiled::hasOpenResult);
+    }
+
     /** Takes a statement back, and closes it. */
     public void discard(Compiled statement) {
         statement.isOutdated = true;

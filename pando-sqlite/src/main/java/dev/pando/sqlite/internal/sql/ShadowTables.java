@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.sql;
 
+import java.util.List;
 import java.util.Set;
 
 /** Names the <i>shadow tables</i>, in which FTS3, FTS5 and R*Tree keep a virtual table's data. */
@@ -18,5 +19,20 @@ public final class ShadowTables {
             "_SEGMENTS",
             "_STAT");
 
+    private static final Set<String> OF_FTS5 = Set.of("_CONFIG", "_CONTENT", "_DATA", "_DOCSIZE", "_IDX");
+    private static final Set<String> OF_FTS3 = Set.of("_CONTENT", "_DOCSIZE", "_SEGDIR", "_SEGMENTS", "_STAT");
+    private static final Set<String> OF_RTREE = Set.of("_NODE", "_PARENT", "_ROWID");
+
     private ShadowTables() {}
+
+    /** Returns the suffixes of the table that a {@code CREATE VIRTUAL TABLE} creates. */
+    public static Set<String> suffixesOf(String definition) {
+        List<String> tokens = SqlText.statements(definition).get(0);
+        return switch (SqlText.nameOf(tokens.get(tokens.indexOf("USING") + 1).replace('\'', '"'))) {
+            case "FTS5" -> OF_FTS5;
+            case "FTS3", "FTS4" -> OF_FTS3;
+            case "RTREE", "RTREE_I32" -> OF_RTREE;
+            default -> Set.of();
+        };
+    }
 }

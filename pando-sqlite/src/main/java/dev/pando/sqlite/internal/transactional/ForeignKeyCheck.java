@@ -9,9 +9,7 @@ import dev.pando.sqlite.internal.sql.SqlText;
 import dev.pando.sqlite.internal.transactional.engine.SchemaFacts;
 import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -26,11 +24,6 @@ import org.sqlite.core.Codes;
  * one run, on the state machine thread.
  */
 final class ForeignKeyCheck {
-    private static final String KEYS = "SELECT t.name, k.\"table\", k.on_delete, k.on_update FROM main.sqlite_schema t,"
-            + " pragma_foreign_key_list(t.name, 'main') k WHERE t.type = 'table' AND t.rootpage > 0";
-    private static final String REPLACING_OBJECTS = "SELECT sql FROM main.sqlite_schema WHERE sql LIKE '%replace%'";
-    private static final Set<String> WITHOUT_ACTION = Set.of("NO ACTION", "RESTRICT");
-
     private final WriteEngine engine;
     private final boolean isMigration;
 
@@ -40,13 +33,10 @@ final class ForeignKeyCheck {
     /** The setting that the application has declared, or has set with its last pragma. */
     private boolean isWanted;
 
-    private List<Key> keys = List.of();
-    private boolean hasReplacingObjects;
+    private List<ForeignKey> keys = List.of();
 
-    /** The schema that the last two fields describe. */
+    /** The schema that has the {@link #keys}. */
     private @Nullable SchemaFacts schema;
-
-    private record Key(String child, String parent, boolean actsOnDelete, boolean actsOnUpdate) {}
 
     ForeignKeyCheck(WriteEngine engine, boolean isDeclaredOn, boolean isMigration) {
         this.engine = engine;
@@ -69,31 +59,10 @@ final class ForeignKeyCheck {
         }
         SchemaFacts current = engine.schema.facts();
         if (schema != current) {
-            keys = engine.link.query(KEYS, ForeignKeyCheck::keyIn);
-            hasReplacingObjects = engine.link.query(REPLACING_OBJECTS, row -> row.getString(1)).stream()
-                    .anyMatch(ForeignKeyCheck::replaces);
+            keys = ForeignKey.allIn(engine.link);
             schema = current;
         }
         return !keys.isEmpty();
-    }
-
-    private static Key keyIn(ResultSet row) throws SQLException {
-        boolean actsOnDelete = !WITHOUT_ACTION.contains(row.getString(3));
-        boolean actsOnUpdate = !WITHOUT_ACTION.contains(row.getString(4));
-        return new Key(row.getString(1), row.getString(2), actsOnDelete, actsOnUpdate);
-    }
-
-    /** Returns whether SQL resolves conflicts with {@code REPLACE}, as opposed to calling the function of that name. */
-    private static boolean replaces(String sql) {
-        for (List<String> tokens : SqlText.statements(sql)) {
-            for (int i = 0; i < tokens.size(); i++) {
-                boolean isCall = i + 1 < tokens.size() && tokens.get(i + 1).equals("(");
-                if (tokens.get(i).equals("REPLACE") && !isCall) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     /** Throws if a statement has failed only because foreign keys are on. */
@@ -112,33 +81,42 @@ final class ForeignKeyCheck {
      */
     Set<String> verify(ParsedSql sql, long directRows) {
         long totalRows = engine.counters.totalSinceStart();
-        boolean mayReplace = hasReplacingObjects || replaces(sql.text());
+        List<String> tokens = ForeignKey.tokensOf(sql.text());
         Set<String> suspects = new TreeSet<>();
-        for (Key key : keys) {
-            boolean namesParent = sql.names().contains(key.parent.toUpperCase(Locale.ROOT));
+        for (ForeignKey key : keys) {
+            boolean namesParent = sql.names().contains(key.parent().toUpperCase(Locale.ROOT));
             if (namesParent && isLegacyRename(sql)) {
-                throw difference(sql, "renames the parent of " + key.child + " with legacy_alter_table");
+                throw difference(sql, "renames the parent of " + key.child() + " with legacy_alter_table");
             }
-            Set<Type> ofParent = changesTo(key.parent);
-            boolean isDropped = namesParent && sql.hasVerb("DROP") && !key.child.equalsIgnoreCase(key.parent);
-            boolean isReplaced = mayReplace && !ofParent.isEmpty();
+            Set<Type> ofParent = changesTo(key.parent());
+            boolean isDropped =
+                    namesParent && sql.hasVerb("DROP") && !key.child().equalsIgnoreCase(key.parent());
+            boolean isReplaced = !ofParent.isEmpty() && key.isReplacedBy(tokens);
             boolean losesRows = isDropped || isReplaced || (sql.isDml() && ofParent.contains(Type.DELETE));
-            boolean isUpdated = ofParent.contains(Type.UPDATE);
+            boolean isReassigned = ofParent.contains(Type.UPDATE) && key.isReassignedBy(tokens);
+            boolean mayAct = (key.actsOnDelete() && losesRows) || (key.actsOnUpdate() && isReassigned);
             if (engine.hasForeignKeys()) {
-                boolean mayAct = (key.actsOnDelete && losesRows) || (key.actsOnUpdate && isUpdated);
                 requireNoAction(sql, key, mayAct && totalRows > directRows);
                 continue;
             }
-            if (isReplaced && key.actsOnDelete && hasRows(key.child)) { // the new row may hide the deletion
-                throw difference(sql, "may replace a parent of rows in " + key.child);
+            if (mayAct && hidesAction(key)) {
+                throw difference(sql, "gives rows of " + key.child() + " another parent");
             }
             boolean hasUnreportedRows = totalRows > engine.changed.count();
-            boolean gainsChildren = !isCountedLater && !changesTo(key.child).isEmpty();
-            if (losesRows || isUpdated || hasUnreportedRows || gainsChildren) {
-                suspects.add(key.child);
+            boolean gainsChildren = !isCountedLater && !changesTo(key.child()).isEmpty();
+            if (losesRows || isReassigned || hasUnreportedRows || gainsChildren) {
+                suspects.add(key.child());
             }
         }
         return suspects;
+    }
+
+    /** Returns whether a child refers to a written parent, which may have taken the key of another. */
+    private boolean hidesAction(ForeignKey key) {
+        return engine.changed.tables().stream()
+                .filter(table -> table.name.equalsIgnoreCase(key.parent()))
+                .filter(table -> table.changes.contains(Type.INSERT) || table.changes.contains(Type.UPDATE))
+                .anyMatch(table -> key.hasChildOf(table.rowIds, engine.link));
     }
 
     /** Only with foreign keys on does such a rename also change the keys that refer to the table. */
@@ -148,10 +126,10 @@ final class ForeignKeyCheck {
                 && Setting.LEGACY_ALTER_TABLE.isOnIn(engine.settings());
     }
 
-    private void requireNoAction(ParsedSql sql, Key key, boolean mayHaveActed) {
-        Set<Type> ofChild = changesTo(key.child);
+    private void requireNoAction(ParsedSql sql, ForeignKey key, boolean mayHaveActed) {
+        Set<Type> ofChild = changesTo(key.child());
         if (mayHaveActed && (ofChild.contains(Type.DELETE) || ofChild.contains(Type.UPDATE))) {
-            throw difference(sql, "cascades to " + key.child);
+            throw difference(sql, "cascades to " + key.child());
         }
     }
 
@@ -161,16 +139,6 @@ final class ForeignKeyCheck {
                 .map(table -> table.changes)
                 .findAny()
                 .orElse(Set.of());
-    }
-
-    private boolean hasRows(String table) {
-        try (Statement statement = engine.link.connection.createStatement()) {
-            return statement
-                    .executeQuery("SELECT 1 FROM main." + SqlText.quote(table) + " LIMIT 1")
-                    .next();
-        } catch (SQLException e) {
-            throw engine.link.links.failure(e);
-        }
     }
 
     /** Returns the number of rows without a parent in some tables. */
@@ -198,9 +166,8 @@ final class ForeignKeyCheck {
     CommandRejectedException difference(ParsedSql sql, String finding) {
         String statement = "The statement " + SqlText.excerpt(sql.text()) + " " + finding;
         if (isMigration) {
-            return new CommandRejectedException(
-                    statement + ", so it needs foreign keys on, but another statement fails or"
-                            + " cascades with them. Delete the child rows first, or split the migration");
+            return new CommandRejectedException(statement + ", so it needs foreign keys on. With them, the migration"
+                    + " violates a key, or a dropped table cascades. Correct that statement, or split the migration");
         }
         String remedy = isWanted
                 ? "Remove withoutForeignKeys(), or do this in a migration."

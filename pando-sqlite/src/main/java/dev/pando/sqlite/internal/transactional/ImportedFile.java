@@ -34,6 +34,9 @@ final class ImportedFile {
         try (Link imported = links.openForWriting(file)) {
             if (!isOfPando(imported)) {
                 MissingNames.requireNone(imported);
+                SecureDelete.objectionTo(imported).ifPresent(objection -> {
+                    throw new IllegalArgumentException(objection);
+                });
             }
         }
         Path copy = Path.of(file + "-vacuum");

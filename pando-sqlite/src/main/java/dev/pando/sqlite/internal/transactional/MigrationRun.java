@@ -127,8 +127,9 @@ final class MigrationRun implements Attempt {
         byte[] statements =
                 database.evaluateAlone(this, /* hasForeignKeys= */ false, connection -> runAndCheck(code, connection));
         if (!violating.isEmpty()) {
-            throw new SQLException("It violates a foreign key of " + violating + ". Delete those rows too, because"
-                    + " nothing cascades while foreign keys are off, or when a table is dropped");
+            throw new SQLException("It violates a foreign key of " + violating + ". Nothing cascades while foreign keys"
+                    + " are off, or when a table is dropped. A key also follows a renamed parent, so to rebuild a table,"
+                    + " create the new one under another name, drop the old one, and rename the new one");
         }
         return statements;
     }

@@ -10,6 +10,7 @@ import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.sqlite.internal.changes.ChangesReader;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.Links;
 import dev.pando.sqlite.internal.files.Checkpoints;
@@ -20,6 +21,7 @@ import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
@@ -132,6 +134,15 @@ final class RecordedDatabase implements AutoCloseable {
         useForeignKeys(header.hasForeignKeys());
         beginApplying();
         engine.replayer.replay(changes, dateMs);
+    }
+
+    /** See {@link EffectStore#replayCode}. */
+    String replayCode() {
+        Extensions extensions = options.extensions();
+        int names = List.of(
+                        extensions.functions().keySet(), extensions.collations().keySet())
+                .hashCode();
+        return engine.code.sqliteVersion() + " " + Integer.toHexString(names);
     }
 
     void requestCheckpoint() {

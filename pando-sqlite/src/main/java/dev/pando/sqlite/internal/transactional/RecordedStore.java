@@ -93,6 +93,11 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
     }
 
     @Override
+    public String replayCode() {
+        return database.replayCode();
+    }
+
+    @Override
     public boolean takeCheckpointRequest() {
         return database.takeCheckpointRequest();
     }

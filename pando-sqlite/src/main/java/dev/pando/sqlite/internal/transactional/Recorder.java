@@ -133,7 +133,7 @@ final class Recorder extends QueryBackend {
         ParsedSql sql = statement.parsed;
         engine.beforeWrite(sql);
         boolean hasWrongKeys = keyCheck.prepare(sql);
-        boolean hasSavepoint = hasWrongKeys || hasReplayed || !engine.mayBuffer(sql);
+        boolean hasSavepoint = hasWrongKeys || hasReplayed || !engine.mayBuffer(sql) || engine.pool.hasOpenResult();
         if (hasSavepoint) {
             engine.control("SAVEPOINT pando_statement");
         }
@@ -200,6 +200,9 @@ final class Recorder extends QueryBackend {
             rowChecks.verify(sql, engine.schema);
         } finally {
             running = null;
+        }
+        if (engine.isChecking()) {
+            rowChecks.verifyOptions(sql, facts);
         }
         changes.add(new Write(
                 sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows(), outcome.checksum()));

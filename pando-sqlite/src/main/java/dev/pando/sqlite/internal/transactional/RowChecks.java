@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -84,6 +85,19 @@ final class RowChecks {
             } else if (rowIds != null) {
                 reevaluate(stored, " WHERE _rowid_ BETWEEN " + rowIds.getMin() + " AND " + rowIds.getMax());
             }
+        }
+    }
+
+    /** Throws if the statement has set an unsafe option of a full-text index. */
+    void verifyOptions(ParsedSql sql, SchemaFacts facts) throws SQLException {
+        if (!facts.hasVirtualTables()
+                || sql.names().stream()
+                        .noneMatch(name -> name.endsWith("_CONFIG") && facts.shadowSuffixOf(name) != null)) {
+            return;
+        }
+        Optional<String> objection = SecureDelete.objectionTo(link);
+        if (objection.isPresent()) {
+            throw new SQLException(objection.get());
         }
     }
 

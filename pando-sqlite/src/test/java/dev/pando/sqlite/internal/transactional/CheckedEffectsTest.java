@@ -10,6 +10,7 @@ import dev.pando.sqlite.internal.changes.Changes;
 import dev.pando.sqlite.internal.changes.ChangesReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.ResultSet;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,7 @@ final class CheckedEffectsTest {
     private static final Sqlite SCHEMA = Sqlite.schema("""
             CREATE TABLE t (id INTEGER PRIMARY KEY, v);
             CREATE TABLE k (a TEXT, b BLOB DEFAULT x'00ff', v, PRIMARY KEY (a, b)) WITHOUT ROWID;
+            CREATE TABLE docs_stat (k TEXT, v, PRIMARY KEY (k COLLATE NOCASE)) WITHOUT ROWID;
             CREATE TABLE stored (v, g AS (f(v)) STORED);
             CREATE TABLE computed (v, g AS (f(v)));
             CREATE TABLE hiding (rowid, _rowid_, v);
@@ -88,6 +90,8 @@ final class CheckedEffectsTest {
                 "INSERT INTO k (a, v) VALUES ('3', f('x'))",
                 "UPDATE k SET v = f('x')",
                 "DELETE FROM k WHERE a = f('x')",
+                "INSERT INTO docs_stat VALUES ('a', f('x'))",
+                "CREATE TEMP TABLE k (v); ALTER TABLE temp.k RENAME TO y; DROP TABLE y; UPDATE k SET v = f('x')",
                 "INSERT INTO stored VALUES ('x')",
                 "INSERT INTO computed VALUES ('x')",
                 "INSERT INTO hiding VALUES (5, 6, f('x'))",
@@ -149,6 +153,24 @@ final class CheckedEffectsTest {
             TestStore.rows(db, "ALTER TABLE k ADD COLUMN b2", "ALTER TABLE k DROP COLUMN b2");
         });
         leader.store.rollBack();
+    }
+
+    @Test
+    void newTableWithoutRowIdsAbortsNoOpenResult() throws Exception {
+        byte[] changes = leader.store.evaluate(leader, db -> {
+            ResultSet keys = db.createStatement().executeQuery("SELECT a FROM k UNION ALL SELECT 7 + id FROM t");
+            while (keys.next()) {
+                String table = "w" + keys.getString(1);
+                TestStore.rows(
+                        db,
+                        "CREATE TABLE " + table + " (a PRIMARY KEY) WITHOUT ROWID",
+                        "INSERT INTO " + table + " VALUES (1)");
+            }
+        });
+        leader.store.rollBack();
+        same.apply(changes);
+
+        assertThat(same.query("SELECT * FROM w1, w2, w8, w9")).isEqualTo("1|1|1|1");
     }
 
     @Test

@@ -1,7 +1,9 @@
 package dev.pando.sqlite.internal.transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.MachineHaltedException;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +115,26 @@ final class CleanRestartTest {
         Files.delete(find("pando-clean-stop"));
 
         assertThat(resume("data", "a b c")).isEqualTo(1);
+    }
+
+    @Test
+    void logThatNeedsTwoReleasesIsReplayedWithAGracefulStopInBetween() throws IOException {
+        Sqlite second = Sqlite.schema("CREATE TABLE t (v)")
+                .deterministicFunction("counted", SqlFunctions.ofText(value -> value + "!"));
+        member.close();
+        member = options(second, dir.resolve("data")).resume("127.0.0.1:0");
+        SERVICE.of(member).submit(new Add("c"));
+        member.close();
+        Files.delete(find("pando-clean-stop"));
+
+        for (Sqlite release : List.of(second, database)) {
+            member = options(release, dir.resolve("data")).resume("127.0.0.1:0");
+            assertThatThrownBy(() -> SERVICE.of(member).read(new Values())).isInstanceOf(MachineHaltedException.class);
+            member.close();
+        }
+        member = options(second, dir.resolve("data")).resume("127.0.0.1:0");
+
+        assertThat(SERVICE.of(member).read(new Values())).isEqualTo("a b c!");
     }
 
     @Test

@@ -113,6 +113,7 @@ final class ForeignKeyPragmasTest {
                 "PRAGMA foreign_keys = OTHER; CREATE TABLE x (v); DROP TABLE x; ALTER TABLE p ADD COLUMN more",
                 "PRAGMA foreign_keys = OTHER; PRAGMA foreign_keys = SAME; DELETE FROM p",
                 "PRAGMA foreign_keys = SAME; REPLACE INTO p VALUES (1, 'x')",
+                "PRAGMA foreign_keys = OTHER; REPLACE INTO p VALUES (7, 'new'); UPDATE p SET name = 'x' WHERE id = 1",
                 "BEGIN; PRAGMA foreign_keys = OTHER; DELETE FROM p; COMMIT"
             })
     void handlerWhosePragmaChangesNoOutcomeSucceeds(String template) throws Exception {
@@ -146,6 +147,8 @@ final class ForeignKeyPragmasTest {
                 "CREATE TABLE x (v); DROP TABLE x; DELETE FROM p; INSERT INTO p VALUES (1, 'x'), (3, 'y')",
                 "PRAGMA foreign_keys = OFF; REPLACE INTO p VALUES (1, 'x'); PRAGMA foreign_keys = ON; UPDATE p SET name = 'y'",
                 "PRAGMA foreign_keys = OFF; " + REBUILD + "; PRAGMA foreign_keys = ON; DELETE FROM p WHERE id = 2",
+                "CREATE TABLE x (v UNIQUE ON CONFLICT REPLACE); PRAGMA foreign_keys = OFF; " + REBUILD
+                        + "; PRAGMA foreign_keys = ON; INSERT INTO p VALUES (8, 'x')",
                 "PRAGMA foreign_keys = ON; DELETE FROM p; PRAGMA foreign_keys = OFF; DELETE FROM other"
             })
     void migrationHasTheRowsOfPlainSqlite(String script) throws Exception {
@@ -166,6 +169,9 @@ final class ForeignKeyPragmasTest {
                 "DELETE FROM q WHERE id = 2; INSERT INTO q (name) VALUES ('admin')",
                 "DELETE FROM q; INSERT INTO q VALUES (2, 'admin')",
                 REBUILD + "; DELETE FROM p WHERE id = 3; INSERT INTO p (name) VALUES ('admin')",
+                REBUILD + "; UPDATE p SET id = id - 2",
+                REBUILD
+                        + "; CREATE TRIGGER again AFTER DELETE ON p BEGIN INSERT INTO p VALUES (old.id, 0); END; DELETE FROM p WHERE id = 1",
                 REBUILD + "; REPLACE INTO p VALUES (1, 'x')"
             })
     void migrationFailsIfNeitherSettingGivesItsOutcome(String script) throws Exception {

@@ -68,6 +68,31 @@ final class FullTextInsertsTest {
         }
     }
 
+    @Test
+    void failedInsertUnderAnOpenResultKeepsAnEarlierDrop() throws Exception {
+        try (MigratingStore db = open("a", "fts5").migrate()) {
+            db.command("CREATE TABLE t (v)");
+            db.store.evaluate(db, connection -> {
+                TestStore.rows(connection, "DROP TABLE t");
+                insert(connection, 1);
+                connection.createStatement().executeQuery("SELECT name FROM sqlite_schema");
+                assertThatThrownBy(() -> insert(connection, 1)).isInstanceOf(SQLException.class);
+            });
+            db.store.rollBack();
+        }
+    }
+
+    @Test
+    void secureDeleteIsRejectedOnlyForAnIndexWithoutDetail() throws Exception {
+        try (MigratingStore db = open("a", "fts5").migrate()) {
+            db.command("CREATE VIRTUAL TABLE bare USING fts5(body, detail = 'none')");
+            db.command("INSERT INTO docs (docs, rank) VALUES ('secure-delete', 1)");
+
+            assertThatThrownBy(() -> db.command("INSERT INTO bare (bare, rank) VALUES ('secure-delete', 1)"))
+                    .hasMessageContaining("secure-delete must be off");
+        }
+    }
+
     private MigratingStore open(String name, String module) throws IOException {
         return new MigratingStore(
                 dir.resolve(name), Sqlite.schema("CREATE VIRTUAL TABLE docs USING " + module + "(body)"));

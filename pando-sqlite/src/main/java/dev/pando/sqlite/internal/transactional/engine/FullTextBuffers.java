@@ -26,7 +26,7 @@ final class FullTextBuffers {
     /** Returns whether a statement inserts into a virtual table, and cannot notice a later flush. */
     static boolean mayBuffer(ParsedSql sql, SchemaFacts facts) {
         return sql.kind() == ParsedSql.Kind.INSERT
-                && !Collections.disjoint(sql.names(), facts.virtualTables())
+                && !Collections.disjoint(sql.names(), facts.virtualTables().keySet())
                 && !facts.readsLastRowId()
                 && !sql.names().contains("LAST_INSERT_ROWID");
     }

@@ -5,6 +5,7 @@ import dev.pando.sqlite.internal.connection.SqlFunction;
 import dev.pando.sqlite.internal.sql.SqlText;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,16 +15,20 @@ import org.sqlite.SQLiteUpdateListener.Type;
 
 /**
  * Reports the changed rows of tables {@code WITHOUT ROWID}, which SQLite's update hook misses. Each such table gets
- * temporary triggers that pass its primary key to Java. They are created in the same transaction as their table, so a
- * rollback keeps the two in step. Runs on the state machine thread.
+ * temporary triggers that pass its primary key to Java. They are created before a transaction, or in one that has changed
+ * the schema, so no rollback removes them unnoticed. Runs on the state machine thread.
  */
 final class KeyTriggers {
     static final String PREFIX = "pando_key_";
 
     private static final String FUNCTION = PREFIX + "changed";
 
-    /** Only for a table without row ids does {@code index_info} return columns. */
-    private static final String KEY_COLUMNS = "SELECT name FROM pragma_index_info(?, 'main') ORDER BY seqno";
+    /** Only for a table without row ids does {@code index_xinfo} return columns. */
+    private static final String KEY_COLUMNS =
+            "SELECT name, coll FROM pragma_index_xinfo(?, 'main') WHERE key ORDER BY seqno";
+
+    /** The driver allows a function 100 arguments. A table with a longer key has no triggers. */
+    private static final int MAX_KEY_COLUMNS = 98;
 
     private static final String CANDIDATES = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage > 0"
             + " AND sql LIKE '%without%rowid%' AND name NOT GLOB 'pando_*'";
@@ -31,6 +36,12 @@ final class KeyTriggers {
             "SELECT name FROM sqlite_temp_schema WHERE type = 'trigger' AND name GLOB '" + PREFIX + "*'";
 
     private final Link link;
+
+    /** The schema that the triggers are known to match. */
+    private @Nullable SchemaFacts matched;
+
+    /** Both names are quoted. */
+    record KeyColumn(String name, String collation) {}
 
     KeyTriggers(Link link, ChangedRows changed) {
         this.link = link;
@@ -47,35 +58,69 @@ final class KeyTriggers {
         report.defineOn(link, FUNCTION, SqlFunction.ANY_ARGUMENTS, 0);
     }
 
-    /** Returns the quoted columns of a table's primary key; none if the table has row ids. */
-    static List<String> keyOf(Link link, String table) {
-        return link.query(KEY_COLUMNS, row -> SqlText.quote(row.getString(1)), table);
+    /** Returns the columns of a table's primary key; none if the table has row ids. */
+    static List<KeyColumn> keyOf(Link link, String table) {
+        return link.query(
+                KEY_COLUMNS,
+                row -> new KeyColumn(SqlText.quote(row.getString(1)), SqlText.quote(row.getString(2))),
+                table);
     }
 
-    /** Creates and drops triggers, so that they match the schema. */
-    void update(SchemaFacts facts) throws SQLException {
+    /**
+     * Creates and drops triggers, so that they match the schema.
+     *
+     * @return false if a trigger is missing, and may not be created now
+     */
+    @SuppressWarnings("ReferenceEquality") // two schemas can have equal facts
+    boolean update(SchemaFacts facts, boolean mayChange) {
+        if (matched == facts) {
+            return true;
+        }
         Map<String, String> missing = new TreeMap<>();
         for (String table : link.query(CANDIDATES, row -> row.getString(1))) {
             // A trigger on a shadow table of FTS5 crashes SQLite.
             if (facts.shadowSuffixOf(table.toUpperCase(Locale.ROOT)) == null) {
-                addTriggers(table, keyOf(link, table), missing);
+                addTriggers(
+                        table, keyOf(link, table).stream().map(KeyColumn::name).toList(), missing);
             }
         }
+        List<String> statements = new ArrayList<>();
+        for (String existing : link.query(EXISTING, row -> row.getString(1))) {
+            String wanted = missing.remove(existing);
+            if (wanted == null) { // its table was renamed
+                statements.add(dropOf(existing));
+            }
+        }
+        statements.addAll(missing.values());
+        if (!mayChange && !statements.isEmpty()) {
+            return false;
+        }
+        run(statements);
+        matched = facts;
+        return true;
+    }
+
+    void dropAll() {
+        matched = null;
+        run(link.query(EXISTING, row -> dropOf(row.getString(1))));
+    }
+
+    private static String dropOf(String trigger) {
+        return "DROP TRIGGER temp." + SqlText.quote(trigger);
+    }
+
+    private void run(List<String> statements) {
         try (Statement statement = link.connection.createStatement()) {
-            for (String existing : link.query(EXISTING, row -> row.getString(1))) {
-                String wanted = missing.remove(existing);
-                if (wanted == null) { // its table was renamed
-                    statement.execute("DROP TRIGGER temp." + SqlText.quote(existing));
-                }
+            for (String sql : statements) {
+                statement.execute(sql);
             }
-            for (String definition : missing.values()) {
-                statement.execute(definition);
-            }
+        } catch (SQLException e) {
+            throw link.links.failure(e);
         }
     }
 
     private static void addTriggers(String table, List<String> key, Map<String, String> byName) {
-        if (key.isEmpty()) {
+        if (key.isEmpty() || key.size() > MAX_KEY_COLUMNS) {
             return;
         }
         for (Type change : Type.values()) {

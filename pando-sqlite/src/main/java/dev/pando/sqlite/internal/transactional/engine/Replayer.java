@@ -61,10 +61,10 @@ public final class Replayer {
     }
 
     private void replayChecked(Write write, long dateMs, SqlCode leader) {
-        RowChecksum expected = Objects.requireNonNull(write.checksum());
+        RowChecksum expected = write.checksum();
         // Finding the rows of a bulk write takes several times as long as writing them, and the same code cannot
         // differ.
-        boolean isCompared = !expected.isSampled() || !leader.isSameAs(engine.code);
+        boolean isCompared = expected != null && (!expected.isSampled() || !leader.isSameAs(engine.code));
         WriteEngine.Outcome outcome;
         try {
             outcome = run(write, dateMs, isCompared ? WriteEngine.Purpose.COMPARE : WriteEngine.Purpose.COUNT);
@@ -78,7 +78,7 @@ public final class Replayer {
             String difference = "changes " + outcome.changedRows() + " rows instead of " + write.changedRows();
             throw mismatch(write, leader, difference, null);
         }
-        if (isCompared && !expected.equals(outcome.checksum())) {
+        if (isCompared && !Objects.equals(expected, outcome.checksum())) {
             throw mismatch(write, leader, "gives other rows", null);
         }
     }
@@ -107,10 +107,10 @@ public final class Replayer {
                 "The statement " + SqlText.excerpt(write.sql()) + " " + difference + ". This member has SQLite "
                         + engine.code.sqliteVersion() + ", and the leader had " + leaderVersion + ". ";
         String remedy = leaderVersion.equals(engine.code.sqliteVersion())
-                ? "Declare the same functions and collations on all members, with results that depend only on their"
-                        + " arguments."
-                : "Start this member with sqlite-jdbc " + leaderVersion + ".x. To change the driver anyway, stop all"
-                        + " members gracefully once they are healthy, and start them all with the new one.";
+                ? "Declare the same functions and collations on all members. If a deterministicFunction() is not"
+                        + " deterministic, declare it with function(), and skip this entry."
+                : "Start this member with sqlite-jdbc " + leaderVersion + ".x, and always stop it gracefully. To"
+                        + " change the driver anyway, stop all members once they are healthy, and start all with the new one.";
         return new EffectMismatchException(finding + remedy, cause);
     }
 }

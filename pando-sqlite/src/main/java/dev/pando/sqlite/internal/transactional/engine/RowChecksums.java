@@ -98,7 +98,9 @@ final class RowChecksums {
         boolean isOfRtree = RTREE_SUFFIX.equals(facts.shadowSuffixOf(changedTable.toUpperCase(Locale.ROOT)));
         String table = changedTable.substring(0, changedTable.length() - (isOfRtree ? RTREE_SUFFIX.length() : 0));
         List<String> columns = link.query(COLUMNS, row -> row.getString(1), table);
-        List<String> key = KeyTriggers.keyOf(link, table);
+        List<String> key = KeyTriggers.keyOf(link, table).stream()
+                .map(column -> column.name() + " COLLATE " + column.collation()) // only that one can use the key
+                .toList();
         if (key.isEmpty()) {
             key = ROW_ID_NAMES.stream()
                     .filter(name -> columns.stream().noneMatch(name::equalsIgnoreCase))

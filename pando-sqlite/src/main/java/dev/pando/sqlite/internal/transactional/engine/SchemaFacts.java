@@ -2,8 +2,10 @@ package dev.pando.sqlite.internal.transactional.engine;
 
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.sql.ShadowTables;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasOrFail whether a constraint or trigger may fail a statement and keep its earlier rows
  * @param hasStaleStatistics whether there are statistics of a table or an index that no longer exists
- * @param virtualTables their names, in upper case
+ * @param virtualTables the suffixes of their shadow tables, by their names in upper case
  */
 public record SchemaFacts(
         boolean hasDeferredKeys,
@@ -21,7 +23,7 @@ public record SchemaFacts(
         boolean hasStatistics,
         boolean hasTemporaryObjects,
         boolean hasStaleStatistics,
-        List<String> virtualTables) {
+        Map<String, Set<String>> virtualTables) {
     public static final String OBJECTS =
             "(SELECT 'main' AS db, * FROM main.sqlite_schema UNION ALL SELECT 'temp', * FROM sqlite_temp_schema)";
 
@@ -30,7 +32,7 @@ public record SchemaFacts(
             + KeyTriggers.PREFIX + "*') FROM " + OBJECTS;
 
     private static final String VIRTUAL_TABLES =
-            "SELECT name FROM " + OBJECTS + " WHERE type = 'table' AND rootpage = 0";
+            "SELECT name, sql FROM " + OBJECTS + " WHERE type = 'table' AND rootpage = 0";
 
     private static final String STATISTICS_TABLES =
             "SELECT count(*) FROM main.sqlite_schema WHERE name = 'sqlite_stat1'";
@@ -38,8 +40,10 @@ public record SchemaFacts(
             + " WHERE tbl NOT IN (SELECT name FROM main.sqlite_schema) OR idx NOT IN (SELECT name FROM main.sqlite_schema)";
 
     static SchemaFacts read(Link link) {
-        List<String> virtual =
-                link.query(VIRTUAL_TABLES, row -> row.getString(1).toUpperCase(Locale.ROOT));
+        Map<String, Set<String>> virtual = new HashMap<>();
+        link.query(VIRTUAL_TABLES, row -> Map.entry(row.getString(1), row.getString(2)))
+                .forEach(table -> virtual.put(
+                        table.getKey().toUpperCase(Locale.ROOT), ShadowTables.suffixesOf(table.getValue())));
         boolean isStale = link.count(STATISTICS_TABLES) > 0 && link.count(STALE_STATISTICS) > 0;
         Link.Row<SchemaFacts> facts = row -> new SchemaFacts(
                 row.getBoolean(1),
@@ -58,8 +62,9 @@ public record SchemaFacts(
 
     /** Returns the suffix of a shadow table's name in upper case, and null for any other name. */
     public @Nullable String shadowSuffixOf(String name) {
-        for (String table : virtualTables) {
-            if (name.startsWith(table) && ShadowTables.SUFFIXES.contains(name.substring(table.length()))) {
+        for (Map.Entry<String, Set<String>> virtual : virtualTables.entrySet()) {
+            String table = virtual.getKey();
+            if (name.startsWith(table) && virtual.getValue().contains(name.substring(table.length()))) {
                 return name.substring(table.length());
             }
         }

@@ -107,13 +107,7 @@ public final class WriteEngine {
         math.define();
         functions.define(link, options.extensions());
         link.reloadSchema(); // SQLite has disabled any index whose collation was missing
-        KeyTriggers triggers = new KeyTriggers(link, changed);
-        try {
-            triggers.update(schema.facts());
-        } catch (SQLException e) {
-            throw link.links.failure(e);
-        }
-        keyTriggers = triggers;
+        keyTriggers = new KeyTriggers(link, changed);
     }
 
     /** Returns false also after SQLite has rolled back by itself. */
@@ -122,6 +116,9 @@ public final class WriteEngine {
     }
 
     public void begin() {
+        if (keyTriggers != null) { // a rollback of the transaction must not undo this
+            keyTriggers.update(schema.facts(), /* mayChange= */ true);
+        }
         link.run("BEGIN");
         isInTransaction = true;
     }
@@ -234,6 +231,13 @@ public final class WriteEngine {
         ParsedSql sql = statement.parsed;
         SchemaFacts facts = schema.facts();
         boolean hasChecksum = isChecking() && purpose != Purpose.COUNT;
+        if (keyTriggers != null && sql.isDml()) {
+            // A new trigger would abort the handler's open results.
+            hasChecksum &=
+                    keyTriggers.update(facts, /* mayChange= */ purpose != Purpose.RECORD || !pool.hasOpenResult());
+        } else if (keyTriggers != null && sql.hasVerb("ALTER") && facts.hasTemporaryObjects()) {
+            keyTriggers.dropAll(); // SQLite confuses their table with a temporary one of the same name
+        }
         String newestTable = hasChecksum && sql.copiesIntoNewTable() ? checksums.newestTable() : null;
         math.use(facts, sql);
         Rows rows;
@@ -249,9 +253,6 @@ public final class WriteEngine {
             schema.written(sql, facts);
         }
         SchemaFacts after = schema.facts();
-        if (keyTriggers != null && !sql.isDml()) {
-            keyTriggers.update(after);
-        }
         return new Outcome(rows, changedRows, hasChecksum ? checksumOf(sql, after, newestTable) : null);
     }
 
