@@ -72,7 +72,8 @@ final class LedgerApplication implements Application {
         this.dates = new Dates(world);
         this.rollouts = new Rollouts(world, servers, place.releases(isFleet), () -> clustersWithData() >= clusters);
         this.entriesPerSnapshot = random.nextInt(40, 400);
-        this.hasMismatches = random.happens(300);
+        // The oracles and the operator of a simulation with hosts treat every halt as a fault of the application.
+        this.hasMismatches = random.happens(300) && options.groups() == 0;
     }
 
     @Override

@@ -64,7 +64,8 @@ final class ProtocolLevelIsSupported extends Invariant {
         check(now.level() >= former.level(), "%s has protocol level %s after %s", member, now.level(), former.level());
         if (now.level() > former.level()) {
             for (Server server : now.servers()) {
-                int known = everKnown.getOrDefault(server.id(), 0);
+                // A joining member reports its level before it first starts. What it is sent is checked separately.
+                int known = everKnown.getOrDefault(server.id(), now.level());
                 check(
                         known >= now.level(),
                         "%s has protocol level %s, but %s never supported more than %s",
