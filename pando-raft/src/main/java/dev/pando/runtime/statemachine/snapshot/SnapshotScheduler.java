@@ -197,9 +197,10 @@ public final class SnapshotScheduler {
         return halts.isAnyStateWrong() || halts.neededSnapshotIndex() != 0;
     }
 
-    /** A policy of the application's own decides alone. */
+    /** A policy of the application's own decides alone, and so does {@link CompactionPolicy#never}. */
     private boolean isReplayTooLong() {
-        return policy instanceof SizePolicy && machines.replayCost().isCheckpointDue(store.copiedBytes());
+        boolean isBySize = policy instanceof SizePolicy && !policy.equals(CompactionPolicy.never());
+        return isBySize && machines.replayCost().isCheckpointDue(store.copiedBytes());
     }
 
     /** Returns to one check per second. */
