@@ -156,7 +156,7 @@ final class RecordedSqlMutants {
                     SQLITE.edit(
                             "internal/transactional/RecordedDatabase",
                             "header.hasForeignKeys()",
-                            "enforcesForeignKeys")),
+                            "options.enforcesForeignKeys()")),
             Mutant.of(
                     "transaction-sql-keys-switch-within-a-batch",
                     "A member ignores a change of foreign keys within its batch.",

@@ -181,6 +181,23 @@ final class ForeignKeyPragmasTest {
     }
 
     @Test
+    void migrationThatAddsARowWithoutAParentFails() throws Exception {
+        try (MigratingStore db = new MigratingStore(dir, declared(true).migration(1, "INSERT INTO d VALUES (9)"))) {
+            assertThatThrownBy(db::migrate).hasMessageContaining("violates a foreign key of [d]");
+        }
+    }
+
+    @Test
+    void belowLevel6ARebuildNeverCascades() throws Exception {
+        Sqlite database = declared(true).migration(1, "PRAGMA foreign_keys = ON; " + REBUILD);
+        try (MigratingStore db = new MigratingStore(dir, database)) {
+            db.protocolLevel = 5;
+
+            assertThat(db.migrate().query("SELECT count(*) FROM c")).isEqualTo("2");
+        }
+    }
+
+    @Test
     void belowLevel6OutcomesAreThoseOfRelease06() throws Exception {
         try (MigratingStore db =
                 new MigratingStore(dir, declared(true).migration(1, "REPLACE INTO p VALUES (1, 'x')"))) {
