@@ -25,6 +25,7 @@ nav:
       - guide/errors.md
       - guide/log.md
       - guide/recipes.md
+      - guide/jdbc.md
       - guide/sqlite.md
       - guide/sql-libraries.md
       - guide/coming-from.md
@@ -82,6 +83,7 @@ nav:
       - internals/membership.md
       - internals/snapshots.md
       - internals/transactions.md
+      - internals/driver.md
       - internals/repair.md
       - internals/witnesses.md
       - internals/hosts.md

@@ -33,6 +33,7 @@
     <module>pando-rocksdb</module>
     <module>pando-service</module>
     <module>pando-sqlite</module>
+    <module>pando-jdbc</module>
     <module>pando-micrometer</module>
     <module>pando-http</module>
     <module>pando-cli</module>
@@ -186,6 +187,11 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-sqlite</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

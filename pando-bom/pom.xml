@@ -70,6 +70,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pando</groupId>
+        <artifactId>pando-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
         <artifactId>pando-storage</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -10,6 +10,7 @@ module dev.pando.core {
     exports dev.pando.core.feature to
             dev.pando,
             dev.pando.http,
+            dev.pando.jdbc,
             dev.pando.service,
             dev.pando.sqlite,
             dev.pando.storage,

@@ -10,6 +10,7 @@ module dev.pando.service {
     exports dev.pando.service;
     exports dev.pando.service.store to
             dev.pando.http,
+            dev.pando.jdbc,
             dev.pando.sqlite;
     exports dev.pando.service.tools to
             dev.pando.http,

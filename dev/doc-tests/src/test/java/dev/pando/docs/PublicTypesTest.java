@@ -21,6 +21,7 @@ final class PublicTypesTest {
             "pando-rocksdb/src/main/java/dev/pando/rocksdb",
             "pando-service/src/main/java/dev/pando/service",
             "pando-sqlite/src/main/java/dev/pando/sqlite",
+            "pando-jdbc/src/main/java/dev/pando/jdbc",
             "pando-http/src/main/java/dev/pando/http",
             "pando-micrometer/src/main/java/dev/pando/micrometer",
             "pando-testkit/src/main/java/dev/pando/testkit");

@@ -14,6 +14,10 @@ public final class ChangesJson {
     /** Returns an object for each statement. A migration travels in parts, so it shows only as its size. */
     public static JsonNode describe(byte[] changes) {
         ArrayNode writes = JsonNodeFactory.instance.arrayNode();
+        if (changes[0] == DriverChanges.FORMAT) {
+            byte[] statements = DriverChanges.decode(changes).statements();
+            return statements.length == 0 ? writes : describe(statements);
+        }
         if (changes[0] == Changes.MIGRATION) {
             writes.addObject().put("migrationBytes", changes.length);
             return writes;

@@ -37,7 +37,7 @@ public record DatabaseOptions(
     }
 
     /** Returns a new configuration of the driver, with the {@link #dateProperties}. */
-    SQLiteConfig newConfig(Map<String, String> others) {
+    public SQLiteConfig newConfig(Map<String, String> others) {
         Properties properties = new Properties();
         properties.putAll(dateProperties);
         properties.putAll(others);

@@ -69,9 +69,13 @@ public final class DriverProperties {
         if (!trimmed.regionMatches(true, 0, URL_PREFIX, 0, URL_PREFIX.length())) {
             throw new IllegalArgumentException("The URL must begin with " + URL_PREFIX);
         }
-        Properties properties = new Properties();
         int query = trimmed.indexOf('?');
-        String parameters = query < 0 ? "" : trimmed.substring(query + 1);
+        return ofParameters(query < 0 ? "" : trimmed.substring(query + 1));
+    }
+
+    /** Like {@link #ofUrl}, for the part after the question mark. */
+    public static Properties ofParameters(String parameters) {
+        Properties properties = new Properties();
         for (String parameter : parameters.split("&", -1)) {
             String[] parts = parameter.split("=", 2);
             if (!parameter.isBlank()) {

@@ -1,12 +1,14 @@
 package dev.pando.sqlite.internal.jdbc;
 
 import dev.pando.sqlite.internal.changes.Setting;
+import java.lang.reflect.Method;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database behind a handler's connections. An {@link SQLException} means that a call has changed nothing. Any other
+ * The database behind a handler's connections, or behind a connection of Pando's own driver. An {@link SQLException} means that a call has changed nothing. Any other
  * exception fails the handler, even if the handler catches it. The defaults suit a handler that only reads.
  */
 public interface Backend {
@@ -26,6 +28,12 @@ public interface Backend {
      */
     record Result(@Nullable Rows rows, long totalChanges) {}
 
+    /** The result of a query. Exactly one component is null. */
+    record Opened(@Nullable Cursor cursor, @Nullable Rows rows) {}
+
+    /** A method of {@link java.sql.DatabaseMetaData} that returns rows. */
+    record MetadataCall(Method method, List<@Nullable Object> arguments) {}
+
     /** Splits a script into its statements. */
     List<String> split(String script);
 
@@ -34,6 +42,27 @@ public interface Backend {
 
     /** Makes a call that must not write. */
     <T> T read(Call<T> call) throws SQLException;
+
+    /** Returns a statement that holds the parameters of some SQL, and that the caller returns to the pool. */
+    default Compiled compile(StatementPool pool, String sql) throws SQLException {
+        return read(() -> pool.take(sql));
+    }
+
+    /** Starts a {@code SELECT}. */
+    default Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
+        ResultSet rows = read(() -> statement.open(values, maxRows));
+        return new Opened(Cursor.of(rows, this), null);
+    }
+
+    /** Runs a statement that only reads to its end. Returns null if it has no columns. */
+    default @Nullable Rows report(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        return read(() -> new Result(statement.readAll(values), 0)).rows();
+    }
+
+    /** Returns null if the pool's own connection has the database, and so can describe it. */
+    default @Nullable Rows describe(MetadataCall call) throws SQLException {
+        return null;
+    }
 
     default boolean isReadOnly() {
         return true;
@@ -81,6 +110,35 @@ public interface Backend {
     /** Throws if a deferred constraint is violated. */
     default void checkDeferred() throws SQLException {}
 
+    /** Called when a connection begins a transaction. */
+    default void transactionBegun() {}
+
+    /** Commits a connection's transaction. After a failure, the caller rolls it back. */
+    default void commit() throws SQLException {}
+
     /** Called when the outermost transaction has ended. */
     default void transactionEnded() {}
+
+    // The remaining methods concern a connection as a whole, which a handler does not own.
+
+    default void hintReadOnly(boolean isReadOnly) {}
+
+    default boolean isValid() {
+        return true;
+    }
+
+    /** Called by any thread. A handler ignores it, because the driver's interrupt could hit another handler. */
+    default void cancel() {}
+
+    default void close() {}
+
+    /** Returns the URL for the metadata, or null for that of the pool's connection. */
+    default @Nullable String url() {
+        return null;
+    }
+
+    /** Returns the exception that the application receives for an error. */
+    default SQLException translate(SQLException error) {
+        return error;
+    }
 }

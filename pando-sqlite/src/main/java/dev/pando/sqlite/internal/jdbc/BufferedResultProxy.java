@@ -18,16 +18,17 @@ final class BufferedResultProxy extends ResultProxy {
     /** The number of the current row, from 1. As in the driver, the first row can also be read at 0. */
     private int position;
 
-    private BufferedResultProxy(StatementProxy statement, Rows rows, Compiled echo) throws SQLException {
-        super(statement.connections, statement, echo.open(rowAt(rows, 1), 0));
+    private BufferedResultProxy(Connections connections, @Nullable StatementProxy statement, Rows rows, Compiled echo)
+            throws SQLException {
+        super(connections, statement, Cursor.of(echo.open(rowAt(rows, 1), 0), connections.backend));
         this.rows = rows;
         this.echo = echo;
     }
 
-    static ResultProxy of(StatementProxy statement, Rows rows) throws SQLException {
+    static ResultProxy of(Connections connections, @Nullable StatementProxy statement, Rows rows) throws SQLException {
         StringJoiner sql = new StringJoiner(", ", "SELECT ", "");
         rows.columns().forEach(column -> sql.add("? AS \"" + column.name().replace("\"", "\"\"") + "\""));
-        return new BufferedResultProxy(statement, rows, statement.connections.pool.take(sql.toString()));
+        return new BufferedResultProxy(connections, statement, rows, connections.pool.take(sql.toString()));
     }
 
     private static List<@Nullable Object> rowAt(Rows rows, int position) {

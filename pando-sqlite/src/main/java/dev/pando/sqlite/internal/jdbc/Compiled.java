@@ -6,6 +6,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.core.DB;
@@ -22,13 +23,38 @@ public final class Compiled extends JDBC4PreparedStatement {
     boolean isOutdated;
 
     public Compiled(SQLiteConnection connection, String key, ParsedSql parsed) throws SQLException {
-        super(connection, parsed.text());
+        this(connection, key, parsed, parsed.text());
+    }
+
+    private Compiled(SQLiteConnection connection, String key, ParsedSql parsed, String text) throws SQLException {
+        super(connection, text);
         this.key = key;
         this.parsed = parsed;
     }
 
     boolean hasOpenResult() {
         return rs.isOpen();
+    }
+
+    /** The parameters and columns of a statement. */
+    public record Shape(int parameters, List<String> columns) {}
+
+    public Shape shape() throws SQLException {
+        return new Shape(paramCount, hasColumns() ? List.of(pointer.safeRun(DB::column_names)) : List.of());
+    }
+
+    /**
+     * Returns a statement that never runs, and only converts the parameters of one on another connection.
+     *
+     * @param pool that of a database with the table {@code stand_in}
+     */
+    public static Compiled standIn(StatementPool pool, ParsedSql parsed, Shape shape) throws SQLException {
+        StringJoiner columns = new StringJoiner(", ", "SELECT ", "").setEmptyValue("DELETE FROM stand_in");
+        shape.columns.forEach(name -> columns.add("NULL AS \"" + name.replace("\"", "\"\"") + "\""));
+        String text = columns + (shape.parameters == 0 ? "" : " WHERE ?" + shape.parameters);
+        Compiled statement = new Compiled(pool.connection, "", parsed, text);
+        statement.isOutdated = true; // keeps it out of the pool
+        return statement;
     }
 
     boolean hasColumns() {
@@ -55,7 +81,7 @@ public final class Compiled extends JDBC4PreparedStatement {
     }
 
     /** Starts a statement that has columns. */
-    ResultSet open(List<@Nullable Object> values, long maxRows) throws SQLException {
+    public ResultSet open(List<@Nullable Object> values, long maxRows) throws SQLException {
         batch = values.toArray();
         setLargeMaxRows(maxRows);
         return executeQuery();
@@ -63,11 +89,16 @@ public final class Compiled extends JDBC4PreparedStatement {
 
     /** Runs the statement to its end, and returns its rows; null if it has no columns. */
     public @Nullable Rows readAll(List<@Nullable Object> values) throws SQLException {
+        return readAll(values, 0);
+    }
+
+    /** @param maxRows 0 for no limit */
+    public @Nullable Rows readAll(List<@Nullable Object> values, long maxRows) throws SQLException {
         if (!hasColumns()) {
             runToEnd(values);
             return null;
         }
-        try (ResultSet result = open(values, 0)) {
+        try (ResultSet result = open(values, maxRows)) {
             return Rows.read(result, CallMemory.PROCESS);
         }
     }

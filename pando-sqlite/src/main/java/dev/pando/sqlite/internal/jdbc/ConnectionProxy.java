@@ -69,7 +69,8 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             case "rollback" -> rollBack(arguments);
             case "releaseSavepoint" -> transaction.release(nameOf(arguments[0]));
             case "setTransactionIsolation" -> isolation = (Integer) arguments[0];
-            default -> {} // a hint, such as setReadOnly, which must not reach the shared connection
+            case "setReadOnly" -> connections.backend.hintReadOnly((Boolean) arguments[0]);
+            default -> {} // a hint, which must not reach the shared connection
         }
     }
 
@@ -99,8 +100,14 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
 
     private void commit() throws SQLException {
         requireManualCommit();
-        transaction.commit();
-        transaction.begin();
+        boolean wasOpen = transaction.isOpen();
+        try {
+            transaction.commit();
+        } finally {
+            if (wasOpen && !transaction.isOpen()) {
+                transaction.begin();
+            }
+        }
     }
 
     private void rollBack(Object[] arguments) throws SQLException {
@@ -139,16 +146,26 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             if (method.getReturnType() == ResultSet.class) {
                 return queryMetadata(target, method, arguments);
             }
+            if (method.getName().equals("getURL") && connections.backend.url() != null) {
+                return connections.backend.url();
+            }
             return method.getReturnType() == Connection.class ? proxy : forward(target, method, arguments);
         });
     }
 
     private ResultSet queryMetadata(DatabaseMetaData target, Method method, Object[] arguments) throws SQLException {
+        Rows described = connections.backend.describe(new Backend.MetadataCall(method, Arrays.asList(arguments)));
+        if (described != null) {
+            children.removeIf(JdbcProxy::isClosed); // a pool keeps its connections for a long time
+            ResultProxy rows = BufferedResultProxy.of(connections, null, described);
+            children.add(rows);
+            return rows.proxy;
+        }
         TrackingConnection driver = connections.pool.connection;
         driver.created = connections.metadataStatements;
         try {
             Object result = connections.backend.read(() -> Objects.requireNonNull(forward(target, method, arguments)));
-            ResultProxy rows = new ResultProxy(connections, null, (ResultSet) result);
+            ResultProxy rows = new ResultProxy(connections, null, Cursor.of((ResultSet) result, connections.backend));
             children.add(rows);
             return rows.proxy;
         } finally {
@@ -171,5 +188,6 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         }
         transaction.discard();
         isAutoCommit = true;
+        connections.backend.close();
     }
 }

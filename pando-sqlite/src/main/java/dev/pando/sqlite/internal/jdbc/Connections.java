@@ -6,9 +6,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The logical connections of one run of a handler, which share one connection of the driver. */
+/** The logical connections of one run of a handler, which share one connection of the driver; or one connection of Pando's own driver. */
 public final class Connections {
     /** The message for a call on a connection or a statement whose handler has returned. */
     public static final String HANDLER_RETURNED = "The handler that received this connection has returned. Do not keep"
@@ -27,12 +29,26 @@ public final class Connections {
     /** The driver's connection serves other handlers once this run is abandoned, so each call must hold that off. */
     final AbandonableRun run = AbandonableRun.current();
 
+    /** Makes the threads that use a connection of Pando's driver take turns; null for a handler. */
+    final @Nullable Lock turns;
+
     private final Thread thread = Thread.currentThread();
     private volatile boolean isEnded;
 
     public Connections(Backend backend, StatementPool pool) {
+        this(backend, pool, null);
+    }
+
+    private Connections(Backend backend, StatementPool pool, @Nullable Lock turns) {
         this.backend = backend;
         this.pool = pool;
+        this.turns = turns;
+    }
+
+    /** Returns a connection that belongs to no handler, and that any thread may use until it is closed. */
+    public static Connection openAlone(Backend backend, StatementPool pool) {
+        return new ConnectionProxy(new Connections(backend, pool, new ReentrantLock()), /* survivesClose= */ false)
+                .proxy;
     }
 
     /** Returns the handler's argument. It stays usable after {@code close}, because libraries close what they get. */
@@ -61,7 +77,7 @@ public final class Connections {
     }
 
     boolean isAccessible() {
-        return !isEnded && thread.equals(Thread.currentThread());
+        return !isEnded && (turns != null || thread.equals(Thread.currentThread()));
     }
 
     void requireUsable() throws SQLException {

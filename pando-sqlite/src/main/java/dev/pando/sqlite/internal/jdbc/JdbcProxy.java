@@ -5,11 +5,16 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point of each JDBC call by a handler. No object of the driver ever reaches the handler. */
 abstract class JdbcProxy<T> implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
+
+    /** The methods that must not wait for another thread's call. */
+    private static final Set<String> WITHOUT_TURN = Set.of("cancel", "equals", "hashCode", "toString");
 
     final Connections connections;
     final T proxy;
@@ -47,6 +52,24 @@ abstract class JdbcProxy<T> implements InvocationHandler {
     @Override
     public final @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws SQLException {
         Object[] arguments = given == null ? NO_ARGUMENTS : given;
+        Lock turns = connections.turns;
+        if (turns == null || WITHOUT_TURN.contains(method.getName())) {
+            return dispatch(self, method, arguments);
+        }
+        if (method.getName().equals("abort")) {
+            connections.backend.cancel();
+        }
+        turns.lock();
+        try {
+            return dispatch(self, method, arguments);
+        } catch (SQLException e) {
+            throw connections.backend.translate(e);
+        } finally {
+            turns.unlock();
+        }
+    }
+
+    private @Nullable Object dispatch(Object self, Method method, Object[] arguments) throws SQLException {
         return switch (method.getName()) {
             case "equals" -> self == arguments[0];
             case "hashCode" -> System.identityHashCode(self);
@@ -54,8 +77,11 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             case "isWrapperFor" -> ((Class<?>) arguments[0]).isInstance(self);
             case "unwrap" -> unwrap(self, (Class<?>) arguments[0]);
             case "isClosed" -> connections.isEnded() || isClosed();
-            case "isValid" -> connections.isAccessible() && !isClosed();
-            case "cancel" -> null; // the driver's interrupt could hit another handler
+            case "isValid" -> connections.isAccessible() && !isClosed() && connections.backend.isValid();
+            case "cancel" -> {
+                connections.backend.cancel();
+                yield null;
+            }
             case "close", "abort" -> {
                 boolean isOpen = connections.isAccessible() && !connections.hasFailed() && !isClosed();
                 yield isOpen && !connections.run.isRevoked() ? guard(method, arguments, /* closes= */ true) : null;
@@ -79,7 +105,9 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         } catch (BadArgument e) {
             throw e.thrown;
         } catch (RuntimeException | Error e) {
-            connections.failure = e; // calls no method, because the stack may be full
+            if (connections.turns == null) { // the backend of Pando's driver looks after its own failures
+                connections.failure = e; // calls no method, because the stack may be full
+            }
             throw e;
         } finally {
             connections.run.exitStore(wasInApplication);

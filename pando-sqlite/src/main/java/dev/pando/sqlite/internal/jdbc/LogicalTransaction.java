@@ -63,6 +63,7 @@ final class LogicalTransaction {
             throw error("cannot start a transaction within a transaction");
         }
         state = State.BEGUN;
+        backend.transactionBegun();
     }
 
     /** Writes must not alternate between two transactions, or a rollback of one would undo a part of the other. */
@@ -84,6 +85,12 @@ final class LogicalTransaction {
         requireNotUndone();
         if (!own.isEmpty() && own.size() == frames.size()) {
             backend.checkDeferred();
+        }
+        try {
+            backend.commit();
+        } catch (SQLException e) {
+            discard();
+            throw e;
         }
         end();
     }
@@ -107,10 +114,11 @@ final class LogicalTransaction {
 
     void setSavepoint(String name) throws SQLException {
         beforeWrite();
-        push(name);
         if (state == State.NONE) {
             state = State.IMPLICIT;
+            backend.transactionBegun();
         }
+        push(name);
     }
 
     void release(String name) throws SQLException {

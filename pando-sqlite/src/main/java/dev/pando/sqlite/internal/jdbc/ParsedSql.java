@@ -77,4 +77,8 @@ public record ParsedSql(
     public boolean copiesIntoNewTable() {
         return hasVerb("CREATE") && names.contains("TABLE") && (names.contains("SELECT") || names.contains("VALUES"));
     }
+
+    public boolean isWrite() {
+        return isDml() || kind == Kind.ANALYZE || kind == Kind.DEFINITION;
+    }
 }

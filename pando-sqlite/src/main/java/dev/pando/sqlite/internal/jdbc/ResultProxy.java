@@ -8,18 +8,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a read, whose rows SQLite computes on demand. */
 class ResultProxy extends JdbcProxy<ResultSet> {
-    /** The driver reuses this object for each result of its statement. */
-    final ResultSet target;
+    private final Cursor cursor;
+    private final ResultSet target;
 
     /** Null for a result of the database's metadata. */
     private final @Nullable StatementProxy statement;
 
     private boolean isClosed;
 
-    ResultProxy(Connections connections, @Nullable StatementProxy statement, ResultSet target) {
+    ResultProxy(Connections connections, @Nullable StatementProxy statement, Cursor cursor) {
         super(connections, ResultSet.class);
         this.statement = statement;
-        this.target = target;
+        this.cursor = cursor;
+        this.target = cursor.rows();
     }
 
     @Override
@@ -44,7 +45,7 @@ class ResultProxy extends JdbcProxy<ResultSet> {
     }
 
     boolean next() throws SQLException {
-        return connections.backend.read(target::next);
+        return cursor.next();
     }
 
     /** Handles a call of the result's metadata. */
@@ -53,7 +54,7 @@ class ResultProxy extends JdbcProxy<ResultSet> {
     }
 
     void release() throws SQLException {
-        target.close();
+        cursor.close();
     }
 
     /** Closes the result, but never its statement. */

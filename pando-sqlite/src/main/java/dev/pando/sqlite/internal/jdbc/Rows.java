@@ -14,8 +14,9 @@ import org.sqlite.SQLiteException;
 
 /** A result on the heap. Each value has one of SQLite's five types. */
 public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
-    private static final String REMEDY = "The whole result of RETURNING is held at once. Return fewer rows or columns,"
-            + " or iterate over a SELECT instead.";
+    private static final String REMEDY =
+            "The whole result is held at once. Return fewer rows or columns, or iterate over a SELECT instead. With Pando's"
+                    + " driver, run that SELECT before the transaction's first write.";
 
     // Estimates of the objects around the content.
     private static final int ROW_BYTES = 48;
@@ -79,7 +80,7 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
     }
 
     /** @param maxRows 0 for no limit */
-    Rows limitedTo(long maxRows) {
+    public Rows limitedTo(long maxRows) {
         return maxRows == 0 || maxRows >= values.size() ? this : new Rows(columns, values.subList(0, (int) maxRows));
     }
 }

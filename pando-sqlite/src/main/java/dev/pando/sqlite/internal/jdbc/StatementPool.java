@@ -1,13 +1,18 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import dev.pando.internal.limit.CallMemory;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import org.sqlite.jdbc4.JDBC4DatabaseMetaData;
 
 /**
  * Lends out the compiled statements of one connection, and keeps the most recently used ones. One thread uses it at a
@@ -76,6 +81,22 @@ public final class StatementPool {
     /** Returns whether a handler may still be reading the result of a statement. */
     public boolean hasOpenResult() {
         return lent.stream().anyMatch(Compiled::hasOpenResult);
+    }
+
+    /** Calls a method of the metadata of this pool's connection, and reads its whole result. */
+    public Rows describe(Backend.MetadataCall call) throws SQLException {
+        List<Statement> created = new ArrayList<>();
+        connection.created = created;
+        try {
+            Object result = JdbcProxy.forward(
+                    new JDBC4DatabaseMetaData(connection),
+                    call.method(),
+                    call.arguments().toArray());
+            return Rows.read((ResultSet) Objects.requireNonNull(result), CallMemory.PROCESS);
+        } finally {
+            connection.created = null;
+            created.forEach(StatementPool::closeQuietly);
+        }
     }
 
     /** Takes a statement back, and closes it. */

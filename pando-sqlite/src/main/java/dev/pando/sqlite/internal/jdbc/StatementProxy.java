@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 
@@ -82,7 +83,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
     }
 
     final Compiled compile(String sql) throws SQLException {
-        Compiled statement = backend.read(() -> connections.pool.take(sql));
+        Compiled statement = backend.compile(connections.pool, sql);
         if (statement.parsed.objection() != null) {
             connections.pool.release(statement);
             throw new SQLException(statement.parsed.objection());
@@ -96,8 +97,11 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         clearResult();
         long maxRows = options.getLargeMaxRows();
         if (statement.parsed.kind() == ParsedSql.Kind.SELECT) {
-            ResultSet opened = backend.read(() -> statement.open(values, maxRows));
-            result = new ResultProxy(connections, this, opened);
+            Backend.Opened opened = backend.open(statement, values, maxRows);
+            Cursor cursor = opened.cursor();
+            result = cursor != null
+                    ? new ResultProxy(connections, this, cursor)
+                    : BufferedResultProxy.of(connections, this, Objects.requireNonNull(opened.rows()));
             return 0;
         }
         Backend.Result outcome = runToEnd(statement, values);
@@ -105,7 +109,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         if (rows == null) {
             updateCount = backend.changedRows();
         } else {
-            result = BufferedResultProxy.of(this, rows.limitedTo(maxRows));
+            result = BufferedResultProxy.of(connections, this, rows.limitedTo(maxRows));
         }
         return outcome.totalChanges();
     }
@@ -119,7 +123,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
                 return backend.write(statement, values, transaction::discard);
             }
             case SELECT, REPORT -> {
-                return backend.read(() -> new Backend.Result(statement.readAll(values), 0));
+                return new Backend.Result(backend.report(statement, values), 0);
             }
             case BEGIN -> transaction.begin();
             case COMMIT -> transaction.commit();
@@ -179,7 +183,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
 
     private ResultSet generatedKeys() throws SQLException {
         if (keys == null || keys.isClosed()) {
-            keys = BufferedResultProxy.of(this, Rows.ofGeneratedKey(generatedKey));
+            keys = BufferedResultProxy.of(connections, this, Rows.ofGeneratedKey(generatedKey));
         }
         return keys.proxy;
     }

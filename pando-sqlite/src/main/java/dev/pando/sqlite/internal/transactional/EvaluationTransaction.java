@@ -107,6 +107,21 @@ final class EvaluationTransaction {
         return result;
     }
 
+    /** Begins a transaction that stays open until {@link #rollBack}, and returns its recorder. */
+    Recorder beginAlone(Attempt attempt, ForeignKeyCheck keyCheck) {
+        engine.link.links.requireIntact();
+        beginHandler();
+        Recorder recording =
+                new Recorder(engine, rowChecks, keyCheck, attempt, /* isReadOnly= */ false, this::beginHandler);
+        recorder = recording;
+        return recording;
+    }
+
+    /** Lets the limits of a recorder interrupt its statements again, after a {@link #rollBack}. */
+    void watch(Recorder resumed) {
+        recorder = resumed;
+    }
+
     private void beginHandler() {
         if (!isOpen) {
             engine.scratch.lock();
@@ -137,6 +152,7 @@ final class EvaluationTransaction {
     void rollBack() {
         if (isOpen) {
             isIntact = false;
+            recorder = null;
             evaluated.clear();
             engine.rollBack();
             engine.scratch.unlock();

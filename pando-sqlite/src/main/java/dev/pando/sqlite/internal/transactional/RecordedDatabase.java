@@ -1,8 +1,10 @@
 package dev.pando.sqlite.internal.transactional;
 
+import dev.pando.CommandRejectedException;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.EffectStore;
@@ -16,11 +18,13 @@ import dev.pando.sqlite.internal.connection.Links;
 import dev.pando.sqlite.internal.files.Checkpoints;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.sqlite.internal.files.RecordTable;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.query.Readers;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -33,7 +37,7 @@ import java.util.concurrent.Callable;
  * EvaluationTransaction} gives each handler a {@link Recorder}. On every member, the {@link WriteEngine} replays what was
  * recorded.
  */
-final class RecordedDatabase implements AutoCloseable {
+public final class RecordedDatabase implements AutoCloseable {
     /** The writing connection. What runs directly on it is neither checked nor recorded. */
     final Link link;
 
@@ -41,6 +45,8 @@ final class RecordedDatabase implements AutoCloseable {
 
     /** Separate from the writer's, so that an I/O error in a query or a checkpoint fails only that. */
     private final Links readerLinks;
+
+    private final Path file;
 
     private final WriteEngine engine;
     private final EvaluationTransaction batch;
@@ -53,9 +59,9 @@ final class RecordedDatabase implements AutoCloseable {
 
     private boolean wantsCheckpoint;
 
-    RecordedDatabase(MachineContext context, String fileName, DatabaseOptions options) {
+    public RecordedDatabase(MachineContext context, String fileName, DatabaseOptions options) {
         this.options = options;
-        Path file = context.directory().resolve(fileName);
+        file = context.directory().resolve(fileName);
         Links writerLinks = new Links(context, options);
         context.closeIfFactoryFails(writerLinks);
         ImportedFile.prepare(writerLinks, file);
@@ -97,6 +103,52 @@ final class RecordedDatabase implements AutoCloseable {
         }
     }
 
+    /** Begins a transaction of Pando's driver, which lasts until {@link #rollBack}. */
+    public Recording record(Attempt attempt, Recording.State start) {
+        requireNoEvaluation();
+        beforeEvaluation(attempt, start.hasForeignKeys());
+        Recorder recorder = batch.beginAlone(
+                attempt, new ForeignKeyCheck(engine, start.hasForeignKeys(), /* isMigration= */ false));
+        return new Recording(engine, recorder, start, () -> {
+            beforeEvaluation(attempt, start.hasForeignKeys());
+            batch.watch(recorder);
+        });
+    }
+
+    /**
+     * Tries changes that another member has recorded, and rolls them back.
+     *
+     * @throws CommandRejectedException unless {@link #apply} is certain to accept them on this state
+     */
+    public void verify(Attempt attempt, byte[] changes, long dateMs) {
+        ChangesReader writes = new ChangesReader(changes);
+        while (writes.offset() < changes.length) {
+            ParsedSql sql = SqlClassifier.classify(writes.next().sql());
+            if (writes.code() == null || !sql.isWrite() || sql.objection() != null) {
+                throw new CommandRejectedException("The changes were not recorded by Pando's driver.");
+            }
+        }
+        try {
+            Recording unused = record(attempt, new Recording.State(writes.hasForeignKeys(), 0, 0, 0));
+            engine.replayer.replay(changes, dateMs);
+            engine.scratch.checkDeferred();
+        } catch (EffectMismatchException | SQLException e) {
+            throw new CommandRejectedException("The leader cannot reproduce the transaction. " + e.getMessage());
+        } finally {
+            batch.rollBack();
+        }
+    }
+
+    /** Opens a connection that only reads. Called by any thread. */
+    public Link openForReading() {
+        return readerLinks.openForReading(file);
+    }
+
+    /** See {@link Link#schemaReloads}. */
+    public long schemaReloads() {
+        return link.schemaReloads();
+    }
+
     private void beforeEvaluation(Attempt attempt, boolean hasForeignKeys) {
         commitApplied();
         if (attempt.protocolLevel() >= FeatureLevel.CHECKED_EFFECTS) {
@@ -117,12 +169,12 @@ final class RecordedDatabase implements AutoCloseable {
         }
     }
 
-    void rollBack() {
+    public void rollBack() {
         link.links.requireIntact();
         batch.rollBack();
     }
 
-    void apply(byte[] changes, long dateMs) {
+    public void apply(byte[] changes, long dateMs) {
         ChangesReader header = new ChangesReader(changes);
         if (header.code() != null) {
             startChecking();
@@ -137,7 +189,7 @@ final class RecordedDatabase implements AutoCloseable {
     }
 
     /** See {@link EffectStore#replayCode}. */
-    String replayCode() {
+    public String replayCode() {
         Extensions extensions = options.extensions();
         int names = List.of(
                         extensions.functions().keySet(), extensions.collations().keySet())
@@ -170,11 +222,11 @@ final class RecordedDatabase implements AutoCloseable {
         }
     }
 
-    Records records() {
+    public Records records() {
         return records;
     }
 
-    void endBatch() {
+    public void endBatch() {
         requireNoEvaluation();
         commitApplied();
         readers.endVersion();
@@ -206,11 +258,11 @@ final class RecordedDatabase implements AutoCloseable {
         return readers.begin(reader -> QueryBackend.run(reader, query));
     }
 
-    ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
+    public ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
         return readers.beginBrowse(request);
     }
 
-    Callable<Set<Path>> checkpoint(Path empty) {
+    public Callable<Set<Path>> checkpoint(Path empty) {
         return checkpoints.begin(empty.resolve(DatabaseFiles.DATA));
     }
 

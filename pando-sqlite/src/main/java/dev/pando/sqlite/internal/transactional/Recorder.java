@@ -245,6 +245,12 @@ final class Recorder extends QueryBackend {
     private void restore() {
         int settings = engine.settings();
         long lastRowId = lastRowId();
+        replayAll();
+        continueFrom(settings, lastRowId, changedRows);
+    }
+
+    /** Begins a new transaction, and repeats the recorded writes and savepoints. */
+    void replayAll() {
         restart.run();
         ChangesReader recorded = new ChangesReader(changes.toBytes());
         for (int depth = 0; depth < savepoints.size(); depth++) {
@@ -252,8 +258,13 @@ final class Recorder extends QueryBackend {
             engine.control("SAVEPOINT pando_" + depth);
         }
         engine.replayer.replay(recorded, changes.size(), attempt.dateMs());
+    }
+
+    /** Gives the connection what an earlier statement has left there. */
+    void continueFrom(int settings, long lastRowId, long lastChangedRows) {
         engine.useSettings(settings);
         engine.scratch.setLastRowId(lastRowId);
+        changedRows = lastChangedRows;
     }
 
     @Override

@@ -1,0 +1,13 @@
+package dev.pando.jdbc.internal.connection;
+
+import java.time.Duration;
+
+/**
+ * The options in which the connections of one member may differ.
+ *
+ * @param settings the bits of each pragma that is on at first
+ * @param busyTimeout how long a call waits for the write lock, or for the cluster
+ * @param statementTimeout how long a statement may run on the writing connection, where it delays applying
+ */
+public record ConnectionOptions(
+        String url, boolean hasForeignKeys, int settings, Duration busyTimeout, Duration statementTimeout) {}

@@ -1,0 +1,138 @@
+package dev.pando.jdbc.internal.connection;
+
+import dev.pando.Consistency;
+import dev.pando.Member;
+import dev.pando.RaftException;
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.jdbc.internal.store.DriverStore;
+import dev.pando.jdbc.internal.store.PlainFiles;
+import dev.pando.jdbc.internal.store.Snapshot;
+import dev.pando.service.ServiceClient;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import dev.pando.sqlite.internal.connection.Link;
+import dev.pando.sqlite.internal.jdbc.Connections;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import dev.pando.sqlite.internal.jdbc.TrackingConnection;
+import dev.pando.sqlite.internal.transactional.Recording;
+import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** What the connections of one member share. Thread-safe. */
+public final class Database {
+    private static final int MAX_IDLE_SQL_CHARS = 16 << 10;
+
+    /** The most that a command and its effect add to a transaction's changes. */
+    private static final int OVERHEAD_BYTES = 4 << 10;
+
+    final ServiceClient client;
+    final LockQueue lock;
+
+    /** A command has the changes in Base64. */
+    final int maxChangeBytes;
+
+    private final Member member;
+    private final Supplier<DriverStore> stores;
+    private final DatabaseOptions options;
+
+    /** Guarded by this. */
+    private int openConnections;
+
+    /** @param stores returns the store that the member has opened last */
+    public Database(
+            Member member, Supplier<DriverStore> stores, DatabaseOptions options, int maxEntryBytes, Duration lease) {
+        this.member = member;
+        this.stores = stores;
+        this.options = options;
+        this.client = DriverService.SERVICE.of(member);
+        this.maxChangeBytes = (maxEntryBytes - OVERHEAD_BYTES) / 4 * 3;
+        String run = Long.toHexString(new SecureRandom().nextLong());
+        this.lock = new LockQueue(client, member.self().address() + " " + run, lease, () -> store().lock()
+                .holder());
+    }
+
+    DriverStore store() {
+        return stores.get();
+    }
+
+    /** Returns once the local store has every commit that was acknowledged before the call. */
+    void barrier(Duration timeout) throws SQLException {
+        try {
+            String unused = client.read(new DriverService.Holder(), Consistency.LINEARIZABLE, timeout);
+        } catch (RaftException e) {
+            throw Errors.unavailable(e);
+        }
+    }
+
+    /** Pins the applied state. See {@link Snapshots#take}. */
+    Snapshot takeSnapshot(Recording.State connection, BooleanSupplier shouldStop, Duration timeout)
+            throws SQLException {
+        while (true) {
+            Snapshot snapshot;
+            try {
+                snapshot = store().snapshots.take(connection, shouldStop);
+            } catch (RuntimeException e) {
+                throw Errors.unavailable(e);
+            }
+            if (snapshot != null) {
+                return snapshot;
+            }
+            barrier(timeout); // waits for the next store, or fails if the member has stopped
+        }
+    }
+
+    /** Writes the latest state to a new, plain SQLite file. */
+    public void export(Path file, Duration timeout) throws SQLException {
+        barrier(timeout);
+        Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, timeout);
+        try {
+            PlainFiles.export(snapshot, file);
+        } catch (IOException e) {
+            throw new SQLException("Could not export to " + file + ". " + e, "58030", e);
+        } finally {
+            snapshot.removeUser();
+        }
+    }
+
+    boolean canServe() {
+        return member.readiness().isReady();
+    }
+
+    public Connection connect(ConnectionOptions connection) throws SQLException {
+        TrackingConnection own =
+                new TrackingConnection(":memory:", options.newConfig(Map.of()).toProperties());
+        try (Statement statement = own.createStatement()) {
+            statement.execute("CREATE TABLE stand_in (unused)");
+        }
+        StatementPool pool = new StatementPool(own, SqlClassifier::classify, MAX_IDLE_SQL_CHARS);
+        synchronized (this) {
+            openConnections++;
+        }
+        return Connections.openAlone(new DriverBackend(this, connection, () -> closed(own)), pool);
+    }
+
+    private void closed(TrackingConnection own) {
+        Link.closeQuietly(own);
+        synchronized (this) {
+            openConnections--;
+            notifyAll();
+        }
+    }
+
+    /** Waits until the application has closed all connections, or the timeout has passed. */
+    public synchronized void awaitUnused(Duration timeout) throws InterruptedException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        while (openConnections > 0 && endNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+        }
+    }
+}

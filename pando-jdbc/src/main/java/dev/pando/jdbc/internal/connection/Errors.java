@@ -1,0 +1,71 @@
+package dev.pando.jdbc.internal.connection;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.RaftException;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLSyntaxErrorException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientConnectionException;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+import org.sqlite.core.Codes;
+
+/** Gives errors the standard SQLStates and exception classes, by which pools and frameworks translate them. Stateless. */
+final class Errors {
+    private Errors() {}
+
+    /** Keeps SQLite's message and code, by which Hibernate's dialect recognizes an error. */
+    static SQLException translate(SQLException error) {
+        if (!(error instanceof SQLiteException sqlite)) {
+            return error;
+        }
+        String message = sqlite.getMessage();
+        int code = sqlite.getErrorCode();
+        return switch (code) {
+            case Codes.SQLITE_CONSTRAINT ->
+                new SQLIntegrityConstraintViolationException(message, stateOf(sqlite.getResultCode()), code, error);
+            case Codes.SQLITE_MISMATCH -> new SQLDataException(message, "22000", code, error);
+            case Codes.SQLITE_TOOBIG -> new SQLDataException(message, "22001", code, error);
+            case Codes.SQLITE_INTERRUPT -> new SQLException(message, "57014", code, error);
+            case Codes.SQLITE_ERROR -> new SQLSyntaxErrorException(message, "42000", code, error);
+            default -> new SQLException(message, "HY000", code, error);
+        };
+    }
+
+    private static String stateOf(SQLiteErrorCode constraint) {
+        return switch (constraint) {
+            case SQLITE_CONSTRAINT_UNIQUE, SQLITE_CONSTRAINT_PRIMARYKEY, SQLITE_CONSTRAINT_ROWID -> "23505";
+            case SQLITE_CONSTRAINT_NOTNULL -> "23502";
+            case SQLITE_CONSTRAINT_FOREIGNKEY -> "23503";
+            case SQLITE_CONSTRAINT_CHECK -> "23514";
+            default -> "23000";
+        };
+    }
+
+    /** Returns the error of a transaction that has changed nothing, and may succeed if it is run again. */
+    static SQLTransactionRollbackException conflict(String message) {
+        return new SQLTransactionRollbackException(message, "40001", Codes.SQLITE_BUSY);
+    }
+
+    /** Returns the error for a failure of the member or the cluster, in a call that commits nothing. */
+    static SQLException unavailable(RuntimeException cause) {
+        if (cause instanceof CommandRejectedException) {
+            return new SQLTransactionRollbackException(cause.getMessage(), "40000", cause);
+        }
+        return new SQLTransientConnectionException(cause.getMessage(), "08006", cause);
+    }
+
+    /** An application that retries after 40001 must not retry a commit that may have taken effect. */
+    static SQLException ofCommit(RuntimeException cause) {
+        boolean isRejected = cause instanceof CommandRejectedException
+                || (cause instanceof RaftException raft && !raft.mayHaveTakenEffect());
+        if (isRejected) {
+            return unavailable(cause);
+        }
+        return new SQLNonTransientConnectionException(
+                "The transaction may or may not be committed. " + cause.getMessage(), "08007", cause);
+    }
+}

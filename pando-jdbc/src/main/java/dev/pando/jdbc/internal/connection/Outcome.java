@@ -1,0 +1,82 @@
+package dev.pando.jdbc.internal.connection;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.sqlite.internal.connection.Fault;
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Rows;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
+
+/** What a {@link Step} has returned or thrown. Exactly one component is null. */
+record Outcome<T>(@Nullable T value, @Nullable SQLException error) {
+    /** The application sees an error too, so an error counts as a result. */
+    static <T> Outcome<T> of(Step<T> step, StatementPool pool, Backend backend) {
+        try {
+            return new Outcome<>(step.run(pool, backend), null);
+        } catch (SQLException e) {
+            return new Outcome<>(null, e);
+        }
+    }
+
+    T get() throws SQLException {
+        if (error != null) {
+            throw error;
+        }
+        return Objects.requireNonNull(value);
+    }
+
+    /** Returns whether the error, if there is one, follows from the data, and not from a limit or a fault. */
+    boolean isRepeatable() {
+        return error == null
+                || (!Fault.of(error).isOfMember()
+                        && error.getErrorCode() != Codes.SQLITE_TOOBIG
+                        && !(error instanceof SQLTransactionRollbackException));
+    }
+
+    /** Returns the SHA-256 of everything that the application can see of this outcome. */
+    String digest() {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JVM must have SHA-256.", e);
+        }
+        add(digest, error == null ? value : Arrays.asList("error", error.getErrorCode(), error.getMessage()));
+        return Base64.getEncoder().encodeToString(digest.digest());
+    }
+
+    private static void add(MessageDigest digest, @Nullable Object part) {
+        if (part instanceof Step.Written written) {
+            add(digest, List.of(written.result(), written.changedRows(), written.lastRowId()));
+        } else if (part instanceof Backend.Result result) {
+            add(digest, Arrays.asList(result.rows(), result.totalChanges()));
+        } else if (part instanceof Rows rows) {
+            add(digest, List.of(rows.columns(), rows.values()));
+        } else if (part instanceof List<?> list) {
+            addBytes(digest, "List", Integer.toString(list.size()).getBytes(UTF_8));
+            list.forEach(element -> add(digest, element));
+        } else if (part instanceof byte[] bytes) {
+            addBytes(digest, "Blob", bytes);
+        } else {
+            addBytes(
+                    digest,
+                    part == null ? "Null" : part.getClass().getName(),
+                    String.valueOf(part).getBytes(UTF_8));
+        }
+    }
+
+    private static void addBytes(MessageDigest digest, String type, byte[] bytes) {
+        digest.update((type + " " + bytes.length + " ").getBytes(UTF_8));
+        digest.update(bytes);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.pando.jdbc.internal.connection;
+
+import dev.pando.jdbc.internal.store.Snapshot;
+import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.Cursor;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A result that streams from a snapshot, and keeps that snapshot open. One thread uses it at a time. */
+final class SnapshotCursor implements Cursor {
+    private final Snapshot snapshot;
+    private final Compiled statement;
+    private final ResultSet rows;
+    private final Runnable onUse;
+
+    private SnapshotCursor(Snapshot snapshot, Compiled statement, ResultSet rows, Runnable onUse) {
+        this.snapshot = snapshot;
+        this.statement = statement;
+        this.rows = rows;
+        this.onUse = onUse;
+        snapshot.addUser();
+    }
+
+    /** @param onUse called for each row */
+    @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
+    static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows, Runnable onUse)
+            throws SQLException {
+        Compiled statement = snapshot.compile(snapshot.pool(), sql);
+        try {
+            return new SnapshotCursor(snapshot, statement, snapshot.read(() -> statement.open(values, maxRows)), onUse);
+        } catch (SQLException e) {
+            snapshot.pool().release(statement);
+            throw e;
+        }
+    }
+
+    @Override
+    public ResultSet rows() {
+        return rows;
+    }
+
+    @Override
+    public boolean next() throws SQLException {
+        onUse.run();
+        return snapshot.read(rows::next);
+    }
+
+    @Override
+    public void close() {
+        snapshot.pool().release(statement);
+        snapshot.removeUser();
+    }
+}

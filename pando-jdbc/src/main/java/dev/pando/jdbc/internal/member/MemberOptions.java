@@ -1,0 +1,182 @@
+package dev.pando.jdbc.internal.member;
+
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.storage.directory.DataDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Starts a member from the options of a URL, which have the names of the CLI's flags and the starter's properties. */
+final class MemberOptions {
+    private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
+
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|)");
+    private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9})(?:([KM])i?B?|B|)");
+
+    /** The options that each change one value of the {@link RaftOptions}. */
+    private static final Map<String, Setter> SETTERS = Map.ofEntries(
+            Map.entry("advertise", (options, name, value) -> options.advertise(value)),
+            Map.entry("peers", (options, name, value) -> options.peers(listOf(value))),
+            Map.entry("priority", (options, name, value) -> options.priority(Integer.parseInt(value))),
+            Map.entry(
+                    "max-protocol-level", (options, name, value) -> options.maxProtocolLevel(Integer.parseInt(value))),
+            Map.entry("election-timeout", (options, name, value) -> options.electionTimeout(durationOf(name, value))),
+            Map.entry("join-timeout", (options, name, value) -> options.joinTimeout(durationOf(name, value))),
+            Map.entry("max-entry-size", (options, name, value) -> options.maxEntryBytes(bytesOf(value))),
+            Map.entry("access-file", (options, name, value) -> options.accessFile(Path.of(value))),
+            Map.entry("insecure", (options, name, value) -> isOn(name, value) ? options.insecure() : options),
+            Map.entry("read-replica", (options, name, value) -> isOn(name, value) ? options.readReplica() : options),
+            Map.entry(
+                    "allow-no-policy",
+                    (options, name, value) -> isOn(name, value) ? options.allowNoPolicy() : options));
+
+    private static final List<String> TLS = List.of("tls-cert", "tls-key", "tls-ca");
+
+    static final List<String> NAMES = Stream.of(
+                    SETTERS.keySet(), TLS, List.of("listen", "join", "found", "import", "lease"))
+            .flatMap(Collection::stream)
+            .toList();
+
+    private final Map<String, String> values;
+
+    private interface Setter {
+        RaftOptions apply(RaftOptions options, String name, String value);
+    }
+
+    MemberOptions(Map<String, String> values) {
+        this.values = values;
+    }
+
+    Duration lease() {
+        Duration lease = durationOf("lease", values.getOrDefault("lease", "5s"));
+        if (lease.isZero()) {
+            throw new IllegalArgumentException("The option lease must be positive.");
+        }
+        return lease;
+    }
+
+    RaftOptions raftOptions(Path directory) {
+        RaftOptions options = Raft.options().dataDir(directory);
+        for (Map.Entry<String, String> option : new TreeMap<>(values).entrySet()) {
+            Setter setter = SETTERS.get(option.getKey());
+            try {
+                options = setter == null ? options : setter.apply(options, option.getKey(), option.getValue());
+            } catch (IllegalArgumentException | ArithmeticException e) {
+                throw new IllegalArgumentException(
+                        "The option " + option.getKey() + " is invalid. " + e.getMessage(), e);
+            }
+        }
+        List<Path> files = TLS.stream()
+                .filter(values::containsKey)
+                .map(name -> Path.of(values.get(name)))
+                .toList();
+        if (files.isEmpty()) {
+            return options;
+        }
+        if (files.size() < TLS.size()) {
+            throw new IllegalArgumentException("TLS needs all of the options " + TLS + ".");
+        }
+        return options.tls(files.get(0), files.get(1), files.get(2));
+    }
+
+    /** With an address alone, the member only resumes, so that an unmounted disk cannot create a second cluster. */
+    Member start(RaftOptions options, Path directory) {
+        String listen = values.get("listen");
+        String join = values.get("join");
+        String imported = values.get("import");
+        boolean hasPeers = values.containsKey("peers");
+        boolean bootstraps = isOn("found", values.getOrDefault("found", "false"));
+        if (hasPeers && (join != null || bootstraps)) {
+            throw new IllegalArgumentException("The option peers replaces found and join. Remove those two.");
+        }
+        if (join != null && (listen == null || bootstraps)) {
+            throw new IllegalArgumentException("The option join needs listen, and excludes found.");
+        }
+        if (imported != null && !holdsMember(options, directory)) {
+            if (!hasPeers && listen != null && !bootstraps) {
+                throw new IllegalArgumentException("The option import creates a cluster, so it needs peers or found.");
+            }
+            return startFrom(Path.of(imported), options, listen);
+        }
+        if (hasPeers) {
+            return listen == null ? options.run() : options.run(listen);
+        }
+        if (listen == null) {
+            return options.start(ANY_LOOPBACK_PORT);
+        }
+        if (join != null) {
+            return options.join(listen, listOf(join));
+        }
+        return bootstraps ? options.start(listen) : options.resume(listen);
+    }
+
+    private static boolean holdsMember(RaftOptions options, Path directory) {
+        try {
+            return Files.isDirectory(directory) && DataDirectory.holdsMember(options.disk(), directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not read the data directory " + directory + ".", e);
+        }
+    }
+
+    /** Peers use the file only if none of them has data. Otherwise this member joins their cluster. */
+    private static Member startFrom(Path file, RaftOptions options, @Nullable String listen) {
+        try (DatabaseImport imported = new DatabaseImport(file)) {
+            Path backup = imported.convert(options);
+            if (options.peers().isEmpty()) {
+                return options.restore(Objects.requireNonNullElse(listen, ANY_LOOPBACK_PORT), backup);
+            }
+            return listen == null ? options.runOrRestore(backup, 0) : options.runOrRestore(listen, backup, 0);
+        }
+    }
+
+    private static List<String> listOf(String addresses) {
+        return Arrays.stream(addresses.split(",", -1)).map(String::strip).toList();
+    }
+
+    private static boolean isOn(String name, String value) {
+        if (!value.isEmpty() && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+            throw new IllegalArgumentException(
+                    "The option " + name + " must be true or false, but is '" + value + "'.");
+        }
+        return !value.equalsIgnoreCase("false");
+    }
+
+    /** A plain number counts milliseconds. */
+    static Duration durationOf(String name, String value) {
+        Matcher matcher = DURATION.matcher(value.strip());
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException(
+                    "The option " + name + " needs a time such as 500ms, 5s or 2m, but is '" + value + "'.");
+        }
+        long amount = Long.parseLong(matcher.group(1));
+        return switch (matcher.group(2)) {
+            case "s" -> Duration.ofSeconds(amount);
+            case "m" -> Duration.ofMinutes(amount);
+            default -> Duration.ofMillis(amount);
+        };
+    }
+
+    private static int bytesOf(String value) {
+        Matcher matcher = SIZE.matcher(value);
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException("It needs a size such as 512KB or 4MB, but is '" + value + "'.");
+        }
+        String unit = matcher.group(2);
+        int shift = unit == null ? 0 : unit.equalsIgnoreCase("K") ? 10 : 20;
+        return Math.toIntExact(Long.parseLong(matcher.group(1)) << shift);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.pando.jdbc.internal.store;
+
+import dev.pando.sqlite.internal.files.DatabaseFiles;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Comparator;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
+import org.sqlite.jdbc4.JDBC4Connection;
+
+/** Copies between the driver's database and plain SQLite files. Stateless. */
+public final class PlainFiles {
+    private static final Logger log = LoggerFactory.getLogger(PlainFiles.class);
+
+    private static final int BUSY_SLEEP_MS = 100;
+    private static final int BUSY_TRIES = 30;
+    private static final int ALL_PAGES = -1;
+
+    private PlainFiles() {}
+
+    /** Copies a file's committed state, including that in its write-ahead log, to where a store opens it. */
+    public static void copyForImport(Path source, Path directory) throws SQLException {
+        SQLiteConfig readOnly = new SQLiteConfig();
+        readOnly.setReadOnly(true);
+        try (SQLiteConnection original = open(source, readOnly.toProperties())) {
+            copy(original, directory.resolve(DatabaseFiles.DATA));
+        }
+    }
+
+    /** Writes a snapshot to a new file, without Pando's table. The file appears only once it is complete and synced. */
+    public static void export(Snapshot snapshot, Path target) throws SQLException, IOException {
+        if (Files.exists(target)) {
+            throw new FileAlreadyExistsException(target.toString(), null, "the file already exists");
+        }
+        Path scratch = Files.createTempDirectory(target.toAbsolutePath().getParent(), "pando-export-");
+        try {
+            Path file = scratch.resolve(DatabaseFiles.DATA);
+            snapshot.read(() -> {
+                copy(snapshot.connection(), file);
+                return true;
+            });
+            try (SQLiteConnection copy = open(file, new Properties());
+                    Statement statement = copy.createStatement()) {
+                statement.execute("PRAGMA journal_mode = DELETE");
+                statement.execute("DROP TABLE pando_records"); // its commit syncs the file
+            }
+            Files.move(file, target);
+        } finally {
+            deleteQuietly(scratch);
+        }
+    }
+
+    private static SQLiteConnection open(Path file, Properties properties) throws SQLException {
+        String location = file.toAbsolutePath().toUri().toASCIIString();
+        return new JDBC4Connection("jdbc:sqlite:" + location, location, properties);
+    }
+
+    /** Copies page by page, which keeps the row ids. */
+    private static void copy(SQLiteConnection source, Path target) throws SQLException {
+        String location = target.toAbsolutePath().toString();
+        int code = source.getDatabase().backup("main", location, null, BUSY_SLEEP_MS, BUSY_TRIES, ALL_PAGES);
+        if (code != Codes.SQLITE_OK) {
+            throw DB.newSQLException(code, "the copy failed");
+        }
+        if (target.toFile().length() == 0) { // the driver reports no error if it could not read the source
+            throw new SQLException("The database is empty, is locked, or is not a SQLite file.");
+        }
+    }
+
+    /** Deletes a temporary directory with its files. */
+    public static void deleteQuietly(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+        } catch (IOException e) {
+            log.warn("Could not delete the temporary directory {}.", directory, e);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package dev.pando.jdbc.internal.store;
+
+import dev.pando.sqlite.internal.connection.Fault;
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import dev.pando.sqlite.internal.transactional.Recording;
+import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConnection;
+
+/**
+ * One state of the database, which a transaction and its open results read beside later commits. One application
+ * connection uses it, but the state machine thread may {@linkplain #end end} it at any time.
+ */
+public final class Snapshot implements Backend {
+    /** The number of the last commit that this state includes. */
+    public final long head;
+
+    private final Snapshots owner;
+    private final SnapshotReader reader;
+
+    /** The transaction and the open results that use this snapshot. */
+    private int users = 1;
+
+    private volatile long usedNanos = System.nanoTime();
+
+    /** Why the store has ended this snapshot; null if it has not. */
+    private volatile @Nullable String endReason;
+
+    /** Whether the reader has gone back to the owner. Guarded by this. */
+    private boolean isReturned;
+
+    Snapshot(Snapshots owner, SnapshotReader reader, Recording.State connection, BooleanSupplier shouldStop) {
+        this.owner = owner;
+        this.reader = reader;
+        this.head = reader.pin();
+        reader.connection = connection;
+        reader.shouldStop = () -> {
+            usedNanos = System.nanoTime();
+            return endReason != null || shouldStop.getAsBoolean();
+        };
+    }
+
+    public StatementPool pool() {
+        return reader.pool;
+    }
+
+    SQLiteConnection connection() {
+        return reader.link.connection;
+    }
+
+    @Override
+    public List<String> split(String script) {
+        return SqlClassifier.split(script);
+    }
+
+    /** @throws SQLTransactionRollbackException if the snapshot has ended */
+    @Override
+    public <T> T read(Call<T> call) throws SQLException {
+        usedNanos = System.nanoTime();
+        requireOpen();
+        try {
+            T result = call.run();
+            reader.link.checkCollations();
+            requireOpen(); // the driver reports no further row on a closed connection
+            return result;
+        } catch (SQLException e) {
+            requireOpen();
+            if (Fault.of(e) == Fault.CORRUPTION) {
+                e.addSuppressed(reader.link.links.failure(e)); // starts the member's repair
+            }
+            throw e;
+        }
+    }
+
+    private void requireOpen() throws SQLException {
+        String reason = endReason;
+        if (reason != null || owner.isClosed()) {
+            String cause = Objects.requireNonNullElse(reason, "the member has closed its database");
+            throw new SQLTransactionRollbackException(
+                    "The transaction's snapshot has ended, because " + cause + ". Run the transaction again.", "40001");
+        }
+    }
+
+    public void addUser() {
+        users++;
+    }
+
+    public void removeUser() {
+        users--;
+        if (users == 0) {
+            giveBack(/* isEnded= */ false);
+        }
+    }
+
+    long idleNanos(long nowNanos) {
+        return nowNanos - usedNanos;
+    }
+
+    void end(String reason) {
+        endReason = reason;
+        giveBack(/* isEnded= */ true);
+    }
+
+    private synchronized void giveBack(boolean isEnded) {
+        if (!isReturned) {
+            isReturned = true;
+            boolean isReusable = !isEnded && reader.unpin();
+            owner.giveBack(this, reader, isReusable);
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package dev.pando.jdbc;
+
+import static dev.pando.jdbc.Sql.elsewhere;
+import static dev.pando.jdbc.Sql.failsWith;
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Tests a cluster of one through its URL. */
+@Tag("real-clock")
+final class DriverTest {
+    @TempDir
+    Path dir;
+
+    private final List<Connection> opened = new ArrayList<>();
+    private String url;
+    private Connection db;
+
+    @BeforeEach
+    void open() throws SQLException {
+        url = "jdbc:pando:" + dir.resolve("data") + "?lease=300ms";
+        db = connect("");
+        rows(db, "CREATE TABLE t (id INTEGER PRIMARY KEY, v UNIQUE)", "INSERT INTO t VALUES (1, 10), (2, 20)");
+    }
+
+    private Connection connect(String parameters) throws SQLException {
+        Connection connection = DriverManager.getConnection(url + parameters);
+        opened.add(connection);
+        return connection;
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        for (Connection connection : opened) {
+            connection.close();
+        }
+        PandoDriver.stop(url);
+    }
+
+    @Test
+    void dataSurvivesAStopAndOldConnectionsFail() throws SQLException {
+        PandoDriver.stop(url);
+
+        assertThat(db.isValid(1)).isFalse();
+        failsWith("08006", () -> rows(db, "SELECT * FROM t"));
+        assertThat(rows(connect(""), "SELECT v FROM t")).isEqualTo("10 20");
+    }
+
+    @Test
+    void transactionSeesItsOwnWritesAndOthersDoNot() throws SQLException {
+        db.setAutoCommit(false);
+        PreparedStatement insert = db.prepareStatement("INSERT INTO t (v) VALUES (?)");
+        insert.setInt(1, 30);
+        insert.executeUpdate();
+
+        assertThat(Sql.text(insert.getGeneratedKeys())).isEqualTo("3");
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("3");
+        assertThat(rows(connect(""), "SELECT count(*) FROM t")).isEqualTo("2");
+        db.commit();
+        assertThat(rows(connect(""), "SELECT count(*) FROM t")).isEqualTo("3");
+    }
+
+    @Test
+    void stalledTransactionCommitsIfItsResultsAreUnchanged() throws Exception {
+        db.setAutoCommit(false);
+        rows(db, "SELECT v FROM t WHERE id = 1");
+        String token = rows(db, "UPDATE t SET v = hex(randomblob(8)) WHERE id = 1 RETURNING v");
+        Connection other = connect("");
+
+        elsewhere(() -> rows(other, "UPDATE t SET v = 21 WHERE id = 2")).get();
+        db.commit();
+
+        assertThat(rows(other, "SELECT v FROM t ORDER BY id")).isEqualTo(token + " 21");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT v FROM t WHERE id = 1; INSERT INTO t VALUES (5, 50)",
+                "INSERT INTO t VALUES (5, 50); SELECT v FROM t WHERE id = 1",
+                "UPDATE t SET v = 0 WHERE v = 10",
+                "INSERT INTO t VALUES (5, 50); SAVEPOINT s; SELECT v FROM t WHERE id = 1; ROLLBACK TO s"
+            })
+    void stalledTransactionFailsIfAnotherHasChangedWhatItSaw(String script) throws Exception {
+        db.setAutoCommit(false);
+        rows(db, script.split(";"));
+        Connection other = connect("");
+
+        elsewhere(() -> rows(other, "UPDATE t SET v = 11 WHERE id = 1")).get();
+
+        failsWith("40001", db::commit);
+        assertThat(rows(db, "SELECT v FROM t ORDER BY id")).isEqualTo("11 20");
+    }
+
+    @Test
+    void secondWriterOnOneThreadFailsAtOnceUnlessTheFirstHasOnlyRead() throws SQLException {
+        Connection other = connect("");
+        db.setAutoCommit(false);
+        rows(db, "SELECT v FROM t WHERE id = 1");
+        rows(other, "INSERT INTO t VALUES (3, 30)");
+        rows(db, "INSERT INTO t VALUES (4, 40)");
+
+        assertThatThrownBy(() -> rows(other, "DELETE FROM t")).hasMessageContaining("this same thread");
+        db.commit();
+        assertThat(rows(other, "SELECT count(*) FROM t")).isEqualTo("4");
+    }
+
+    @Test
+    void readOnlyTransactionKeepsItsSnapshotAndDelaysNoWriter() throws SQLException {
+        db.setReadOnly(true);
+        db.setAutoCommit(false);
+        ResultSet open = db.createStatement().executeQuery("SELECT v FROM t ORDER BY id");
+
+        rows(connect("&busy_timeout=60000"), "DELETE FROM t");
+
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("2");
+        db.commit();
+        assertThat(Sql.text(open)).isEqualTo("10 20");
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("0");
+    }
+
+    @Test
+    void eachConnectionKeepsItsLastRowIdAndChanges() throws SQLException {
+        rows(db, "INSERT INTO t VALUES (7, 70)", "UPDATE t SET v = v + 1");
+        rows(connect(""), "INSERT INTO t VALUES (9, 90)");
+
+        assertThat(rows(db, "SELECT last_insert_rowid(), changes()")).isEqualTo("7|3");
+        assertThat(rows(db, "INSERT INTO t (v) VALUES (last_insert_rowid()) RETURNING v"))
+                .isEqualTo("7");
+    }
+
+    @Test
+    void foreignKeysFollowEachConnectionsSetting() throws SQLException {
+        Connection enforcing = connect("&foreign_keys=on");
+        rows(
+                db,
+                "CREATE TABLE c (t REFERENCES t ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED)",
+                "INSERT INTO c VALUES (1), (2), (8)");
+
+        failsWith("23503", () -> rows(enforcing, "INSERT INTO c VALUES (9)"));
+        rows(enforcing, "BEGIN", "INSERT INTO c VALUES (9)");
+        failsWith("23503", () -> rows(enforcing, "COMMIT"));
+        rows(enforcing, "INSERT INTO t VALUES (9, 90)", "DELETE FROM t WHERE id = 1", "COMMIT");
+        rows(
+                enforcing,
+                "PRAGMA foreign_keys = OFF",
+                "BEGIN",
+                "CREATE TABLE u (id INTEGER PRIMARY KEY)",
+                "INSERT INTO u SELECT id FROM t",
+                "DROP TABLE t",
+                "ALTER TABLE u RENAME TO t",
+                "COMMIT");
+
+        assertThat(rows(enforcing, "PRAGMA foreign_keys")).isEqualTo("0");
+        assertThat(rows(db, "SELECT * FROM c")).isEqualTo("2 8 9");
+    }
+
+    @Test
+    void transactionFailsAtTheStatementThatPassesTheSizeLimit() throws SQLException {
+        db.setAutoCommit(false);
+        PreparedStatement insert = db.prepareStatement("INSERT INTO t (v) VALUES (?)");
+        insert.setString(1, "a".repeat(700_000));
+        insert.execute();
+        db.commit();
+        insert.setString(1, "b".repeat(700_000));
+        insert.execute();
+        insert.setString(1, "c".repeat(700_000));
+
+        failsWith("54000", insert::execute);
+        failsWith("54000", db::commit);
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("3");
+    }
+
+    @Test
+    void endlessStatementAfterAWriteTimesOut() throws SQLException {
+        Connection limited = connect("&statement-timeout=200ms");
+        rows(limited, "BEGIN", "DELETE FROM t");
+
+        failsWith(
+                "57014",
+                () -> rows(
+                        limited, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n"));
+        assertThat(rows(db, "UPDATE t SET v = v + 1 RETURNING v")).isEqualTo("11 21");
+    }
+
+    @Test
+    void pandosTableIsHidden() throws SQLException {
+        assertThat(rows(db, "SELECT name FROM \"main\".sqlite_master WHERE type = 'table'"))
+                .isEqualTo("t");
+        assertThat(rows(db, "WITH s AS (SELECT * FROM sqlite_schema) SELECT count(*) FROM s"))
+                .isEqualTo("2");
+        assertThat(Sql.text(db.getMetaData().getTables(null, null, "%", new String[] {"TABLE"})))
+                .contains("|t|")
+                .doesNotContain("pando");
+    }
+
+    @Test
+    void urlOfTheMetadataReachesTheSameMember() throws SQLException {
+        try (Connection other = DriverManager.getConnection(db.getMetaData().getURL())) {
+            assertThat(rows(other, "SELECT count(*) FROM t")).isEqualTo("2");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "&lisen=:1, lisen is unknown",
+        "&priority=2, already runs with other options",
+        "&busy_timeout=soon, busy_timeout needs a time"
+    })
+    void mistakeInTheUrlIsNamed(String parameters, String message) {
+        assertThatThrownBy(() -> connect(parameters))
+                .isInstanceOf(SQLException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void dataSourceSharesTheMemberAndStopsIt() throws SQLException {
+        try (PandoDataSource source = new PandoDataSource(url);
+                Connection connection = source.getConnection()) {
+            assertThat(rows(connection, "SELECT count(*) FROM t")).isEqualTo("2");
+        }
+
+        assertThat(db.isValid(1)).isFalse();
+    }
+
+    @Test
+    void springTranslatesErrorsBehindAPool() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(url);
+            JdbcTemplate jdbc = new JdbcTemplate(pool);
+
+            assertThat(jdbc.queryForObject("SELECT v FROM t WHERE id = ?", Integer.class, 2))
+                    .isEqualTo(20);
+            assertThatThrownBy(() -> jdbc.update("INSERT INTO t (v) VALUES (?)", 10))
+                    .isInstanceOf(DuplicateKeyException.class);
+            assertThatThrownBy(() -> jdbc.update("DELETE FROM missing")).isInstanceOf(BadSqlGrammarException.class);
+        }
+    }
+}

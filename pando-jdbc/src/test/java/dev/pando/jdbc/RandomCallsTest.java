@@ -1,0 +1,162 @@
+package dev.pando.jdbc;
+
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.testsupport.Sweep;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Makes the same random calls on two connections of plain sqlite-jdbc and of Pando's driver. Only one connection at a
+ * time has a transaction, because the other would wait.
+ */
+@Tag("extended")
+@Tag("real-clock")
+final class RandomCallsTest {
+    private static final String SCHEMA = """
+            CREATE TABLE p (id INTEGER PRIMARY KEY AUTOINCREMENT, u UNIQUE, v CHECK (v IS NOT 7));
+            CREATE TABLE c (p REFERENCES p ON DELETE CASCADE, v TEXT NOT NULL);
+            CREATE TABLE k (k PRIMARY KEY, v) WITHOUT ROWID;
+            CREATE TRIGGER five AFTER UPDATE ON p BEGIN SELECT RAISE(ROLLBACK, 'five') WHERE new.v = 5; END""";
+
+    /** {@code #} stands for a small number. */
+    private static final List<String> STATEMENTS = """
+            INSERT INTO p (u, v) VALUES (#, ?)
+            INSERT INTO p (u, v) VALUES (?, #) RETURNING id, v AS "a""b"
+            INSERT OR ROLLBACK INTO p VALUES (#, #, ?)
+            REPLACE INTO p VALUES (#, #, ?)
+            INSERT INTO c VALUES (#, ?)
+            INSERT INTO k VALUES (#, ?) ON CONFLICT DO UPDATE SET v = excluded.v
+            UPDATE p SET v = # WHERE id % 3 = # % 3
+            DELETE FROM p WHERE id % 5 = #
+            SELECT * FROM p WHERE id > #
+            SELECT count(*), ? FROM c
+            SELECT * FROM k
+            SELECT missing FROM p
+            SELECT name FROM sqlite_master ORDER BY name
+            CREATE TABLE x AS SELECT * FROM k
+            ALTER TABLE x ADD c# DEFAULT #
+            SELECT * FROM x
+            DROP TABLE x
+            PRAGMA table_info(x)
+            PRAGMA user_version = #
+            PRAGMA user_version
+            SAVEPOINT a
+            RELEASE a
+            ROLLBACK TO a
+            BEGIN IMMEDIATE
+            COMMIT
+            ROLLBACK""".lines().toList();
+
+    private static final List<Object> VALUES =
+            Arrays.asList(null, 3, Long.MIN_VALUE, 0.1, true, "", "\u00e9", new byte[] {65}, new Timestamp(86_400_123));
+
+    @TempDir
+    Path dir;
+
+    static int[] seeds() {
+        return Sweep.seeds(20, 2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void resultsMetadataAndErrorsEqualThoseOfThePlainDriver(int seed) throws SQLException {
+        String parameters = seed % 2 == 0 ? "?foreign_keys=true&date_class=TEXT" : "";
+        String url = "jdbc:pando:" + dir.resolve("data") + parameters;
+        try {
+            assertThat(notesOf(url, seed))
+                    .containsExactlyElementsOf(notesOf("jdbc:sqlite:" + dir.resolve("plain.db") + parameters, seed));
+        } finally {
+            PandoDriver.stop(url);
+        }
+    }
+
+    private static List<String> notesOf(String url, int seed) throws SQLException {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<String> notes = new ArrayList<>();
+        try (Connection first = DriverManager.getConnection(url);
+                Connection second = DriverManager.getConnection(url)) {
+            first.createStatement().executeUpdate(SCHEMA);
+            for (int round = 0; round < 20; round++) {
+                Connection db = random.nextBoolean() ? first : second;
+                rows(db, "SELECT count(*) FROM sqlite_master"); // makes the plain driver notice the other's DDL
+                for (int left = random.nextInt(25); left > 0; left--) {
+                    notes.add(attempt(() -> call(db, random)));
+                }
+                notes.add(attempt(() -> rows(db, "COMMIT")));
+                notes.add(attempt(() -> setAutoCommit(db, true)));
+            }
+        }
+        return notes;
+    }
+
+    /** The exception's class and SQLState differ on purpose. */
+    private static String attempt(Callable<String> call) {
+        try {
+            return call.call();
+        } catch (SQLException e) {
+            return e.getErrorCode() + " " + e.getMessage().toLowerCase(Locale.ROOT);
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static String setAutoCommit(Connection db, boolean isOn) throws SQLException {
+        db.setAutoCommit(isOn);
+        return "auto-commit " + isOn;
+    }
+
+    private static String call(Connection db, SplittableRandom random) throws SQLException {
+        switch (random.nextInt(20)) {
+            case 0 -> db.setAutoCommit(random.nextInt(3) == 0);
+            case 1 -> db.commit();
+            case 2 -> db.rollback();
+            case 3 -> {
+                try (ResultSet columns = db.getMetaData().getColumns(null, null, "x", "%")) {
+                    return Sql.text(columns);
+                }
+            }
+            default -> {
+                return execute(db, random);
+            }
+        }
+        return "auto-commit " + db.getAutoCommit();
+    }
+
+    private static String execute(Connection db, SplittableRandom random) throws SQLException {
+        String template = STATEMENTS.get(random.nextInt(STATEMENTS.size()));
+        String sql = Pattern.compile("#").matcher(template).replaceAll(match -> "" + random.nextInt(9));
+        Object value = VALUES.get(random.nextInt(VALUES.size()));
+        try (PreparedStatement statement = db.prepareStatement(sql)) {
+            if (statement.getParameterMetaData().getParameterCount() > 0) {
+                statement.setObject(1, value);
+            }
+            boolean hasRows = statement.execute();
+            if (hasRows) {
+                ResultSet result = statement.getResultSet();
+                return sql + ": " + result.getMetaData().getColumnLabel(1) + " " + Sql.text(result);
+            }
+            boolean isInsert = sql.startsWith("INSERT INTO p");
+            return isInsert
+                    ? sql + ": " + statement.getUpdateCount() + " " + Sql.text(statement.getGeneratedKeys())
+                    : sql;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.pando.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.StringJoiner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/** Runs SQL in tests. */
+final class Sql {
+    private Sql() {}
+
+    /** Runs statements, and returns the rows of the last. */
+    static String rows(Connection db, String... statements) throws SQLException {
+        String rows = "";
+        for (String sql : statements) {
+            try (Statement statement = db.createStatement()) {
+                boolean hasRows = statement.execute(sql);
+                rows = hasRows ? text(statement.getResultSet()) : "";
+            }
+        }
+        return rows;
+    }
+
+    static String text(ResultSet result) throws SQLException {
+        StringJoiner rows = new StringJoiner(" ");
+        while (result.next()) {
+            StringJoiner row = new StringJoiner("|");
+            for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                row.add(result.getString(i));
+            }
+            rows.add(row.toString());
+        }
+        return rows.toString();
+    }
+
+    static void failsWith(String state, ThrowingCallable call) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
+                .as("%s", e)
+                .isEqualTo(state));
+    }
+
+    /** Runs a call on a new thread. */
+    static <T> Future<T> elsewhere(Callable<T> call) {
+        FutureTask<T> task = new FutureTask<>(call);
+        new Thread(task).start();
+        return task;
+    }
+}

@@ -1,0 +1,37 @@
+package dev.pando.jdbc.internal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class WriteLockTest {
+    private static WriteLock request(WriteLock lock, String owner, long nowMs) {
+        WriteLock next = lock.requestedBy(new WriteLock.Request(owner, 10), nowMs);
+        assertThat(WriteLock.decode(next.encode())).isEqualTo(next);
+        return next;
+    }
+
+    @Test
+    void processesReceiveTheLockInTheOrderOfTheirRequests() {
+        WriteLock lock = WriteLock.FREE;
+        for (String owner : List.of("host a", "host b", "host c", "host b")) {
+            lock = request(lock, owner, 1);
+        }
+
+        lock = request(lock.without("host a", 2), "host a", 2);
+
+        assertThat(lock.queue()).map(WriteLock.Request::owner).containsExactly("host b", "host c", "host a");
+        assertThat(lock.expiresMs()).isEqualTo(12);
+    }
+
+    @Test
+    void onlyAnExpiredHolderLosesTheLock() {
+        WriteLock renewed = request(request(WriteLock.FREE, "a", 0), "a", 5);
+
+        assertThat(request(renewed, "b", 14).holder()).isEqualTo("a");
+        assertThat(request(renewed, "b", 15).holder()).isEqualTo("b");
+        assertThat(request(renewed, "a", 99).holder()).isEqualTo("a");
+        assertThat(renewed.without("b", 15)).isEqualTo(renewed);
+    }
+}

@@ -1,0 +1,2 @@
+CREATE TABLE account (id INTEGER PRIMARY KEY, owner TEXT NOT NULL UNIQUE, cents INTEGER NOT NULL);
+INSERT INTO account VALUES (1, 'ann', 100), (2, 'bo', 100);

@@ -1,0 +1,40 @@
+package dev.pando.sqlite.internal.changes;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The changes of an effect of Pando's driver: the write lock afterwards, and perhaps a transaction.
+ *
+ * @param lock the encoded state of the lock
+ * @param dateMs the date that the transaction's time functions returned
+ * @param statements as {@link Changes} encodes them; empty if only the lock has changed
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record DriverChanges(byte[] lock, long dateMs, byte[] statements) {
+    /** The first byte, which follows those of {@link Changes}. */
+    public static final byte FORMAT = 4;
+
+    public byte[] encode() {
+        return ByteBuffer.allocate(1 + Integer.BYTES + lock.length + Long.BYTES + statements.length)
+                .put(FORMAT)
+                .putInt(lock.length)
+                .put(lock)
+                .putLong(dateMs)
+                .put(statements)
+                .array();
+    }
+
+    public static DriverChanges decode(byte[] encoded) {
+        ByteBuffer in = ByteBuffer.wrap(encoded);
+        byte format = in.get();
+        if (format != FORMAT) {
+            throw new IllegalArgumentException(
+                    "The driver's changes have the unknown format " + format + ". Upgrade Pando on this member.");
+        }
+        byte[] lock = new byte[in.getInt()];
+        in.get(lock);
+        long dateMs = in.getLong();
+        return new DriverChanges(lock, dateMs, Arrays.copyOfRange(encoded, in.position(), encoded.length));
+    }
+}

@@ -1,0 +1,34 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+/** The result of a read whose rows SQLite computes on demand. */
+public interface Cursor {
+    /** Returns the driver's result, for its getters. The driver reuses that object for each result of a statement. */
+    ResultSet rows();
+
+    boolean next() throws SQLException;
+
+    void close() throws SQLException;
+
+    /** Returns a cursor whose steps are reads of a backend. */
+    static Cursor of(ResultSet rows, Backend backend) {
+        return new Cursor() {
+            @Override
+            public ResultSet rows() {
+                return rows;
+            }
+
+            @Override
+            public boolean next() throws SQLException {
+                return backend.read(rows::next);
+            }
+
+            @Override
+            public void close() throws SQLException {
+                rows.close();
+            }
+        };
+    }
+}

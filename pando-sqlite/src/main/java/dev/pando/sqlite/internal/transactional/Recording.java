@@ -1,0 +1,63 @@
+package dev.pando.sqlite.internal.transactional;
+
+import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
+import java.sql.SQLException;
+
+/**
+ * A transaction of Pando's driver on the writing connection. It never commits there. Unlike a handler's, it can be
+ * rolled back at any time between two statements, and later be restored on the same state. One thread at a time uses
+ * the database.
+ */
+public final class Recording {
+    private final WriteEngine engine;
+    private final Recorder recorder;
+
+    /** Makes the database ready for a transaction with this recording's setting of foreign keys. */
+    private final Runnable prepare;
+
+    private State suspended;
+
+    /**
+     * What a connection remembers between its transactions.
+     *
+     * @param settings the bits of each {@link Setting} that is on
+     * @param changedRows the result of {@code changes()}
+     */
+    public record State(boolean hasForeignKeys, int settings, long lastRowId, long changedRows) {}
+
+    Recording(WriteEngine engine, Recorder recorder, State start, Runnable prepare) {
+        this.engine = engine;
+        this.recorder = recorder;
+        this.prepare = prepare;
+        this.suspended = start;
+        recorder.continueFrom(start.settings, start.lastRowId, start.changedRows);
+    }
+
+    public Backend backend() {
+        return recorder;
+    }
+
+    public StatementPool pool() {
+        return engine.pool;
+    }
+
+    /** Called before the database rolls the transaction back. */
+    public void suspend() {
+        suspended = new State(engine.hasForeignKeys(), engine.settings(), recorder.lastRowId(), recorder.changedRows());
+    }
+
+    /** Repeats the writes and savepoints so far. The database must have the state on which they were recorded. */
+    public void resume() {
+        prepare.run();
+        recorder.replayAll();
+        recorder.continueFrom(suspended.settings, suspended.lastRowId, suspended.changedRows);
+    }
+
+    /** Returns the changes, which are empty if the transaction has written nothing. */
+    public byte[] finish() throws SQLException {
+        return recorder.finish();
+    }
+}
