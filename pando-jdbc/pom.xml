@@ -36,6 +36,11 @@
       <groupId>dev.pando</groupId>
       <artifactId>pando-sqlite</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
+    </dependency>
     <!-- For registering the driver with Flyway and Spring Boot, if the application has them. -->
     <dependency>
       <groupId>org.flywaydb</groupId>

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs three members in this JVM, each through its own URL. */
+/** Runs transactions on three members. */
 @Tag("slow")
 @Tag("real-clock")
 final class ClusterTest {
@@ -45,17 +45,12 @@ final class ClusterTest {
     @TempDir
     Path dir;
 
-    private final List<String> urls = new ArrayList<>();
+    private ThreeMembers cluster;
 
     @BeforeEach
     void start() throws Exception {
-        for (int i = 0; i < 3; i++) {
-            String role = i == 0 ? "found=true" : "join=" + memberAt(0).self().address();
-            urls.add("jdbc:pando:" + dir.resolve("" + i)
-                    + "?listen=127.0.0.1:0&election-timeout=2s&lease=2s&busy_timeout=60000&" + role);
-            connect(i).close();
-        }
-        try (Connection db = connect(0)) {
+        cluster = new ThreeMembers(dir, "2s");
+        try (Connection db = cluster.connect(0)) {
             rows(
                     db,
                     "CREATE TABLE accounts (id INTEGER PRIMARY KEY, cents)",
@@ -68,16 +63,7 @@ final class ClusterTest {
 
     @AfterEach
     void stop() {
-        urls.forEach(PandoDriver::stop);
-    }
-
-    private Connection connect(int index) throws SQLException {
-        return DriverManager.getConnection(urls.get(index));
-    }
-
-    private Member memberAt(int index) {
-        return EmbeddedMember.of(DriverUrl.parse(urls.get(index), new Properties()))
-                .member();
+        cluster.close();
     }
 
     @Test
@@ -94,7 +80,7 @@ final class ClusterTest {
 
         assertThat(ids).hasSize(6 * TRANSFERS_PER_CALLER);
         for (int i = 0; i < 3; i++) {
-            try (Connection db = connect(i)) {
+            try (Connection db = cluster.connect(i)) {
                 assertThat(rows(db, "SELECT sum(cents), (SELECT count(*) FROM transfers) FROM accounts"))
                         .isEqualTo("500|" + ids.size());
             }
@@ -105,7 +91,7 @@ final class ClusterTest {
     private List<String> transfer(int seed) throws SQLException {
         SplittableRandom random = new SplittableRandom(seed);
         List<String> ids = new ArrayList<>();
-        try (Connection db = connect(seed % 3)) {
+        try (Connection db = cluster.connect(seed % 3)) {
             db.setAutoCommit(false);
             for (int i = 0; i < TRANSFERS_PER_CALLER; i++) {
                 for (int cents : List.of(-7, 7)) {
@@ -121,55 +107,33 @@ final class ClusterTest {
     }
 
     @Test
-    void flywayOnAllMembersAtOnceRunsEachMigrationOnce() throws Exception {
-        try (Connection db = connect(0)) {
-            rows(db, "DROP TABLE accounts", "DROP TABLE transfers");
-
-            assertThat(migrateOnAllMembers("db/first")).isEqualTo(1);
-            assertThat(migrateOnAllMembers("db/first", "db/second")).isEqualTo(1);
-
-            assertThat(rows(db, "SELECT cents FROM account")).isEqualTo("101 101");
-        }
-    }
-
-    /** Returns the number of migrations that have run. */
-    private int migrateOnAllMembers(String... locations) throws Exception {
-        CyclicBarrier together = new CyclicBarrier(urls.size());
-        List<Future<Integer>> starts = new ArrayList<>();
-        for (String url : urls) {
-            Flyway flyway = Flyway.configure()
-                    .dataSource(new PandoDataSource(url))
-                    .locations(locations)
-                    .load();
-            starts.add(elsewhere(() -> {
-                together.await();
-                return flyway.migrate().migrationsExecuted;
-            }));
-        }
-        int executed = 0;
-        for (Future<Integer> start : starts) {
-            executed += start.get();
-        }
-        return executed;
-    }
-
-    @Test
     void openTransactionSurvivesTheLeadersStop() throws SQLException {
-        try (Connection db = connect(1)) {
+        try (Connection db = cluster.connect(1)) {
             rows(db, "BEGIN", "UPDATE accounts SET cents = 1 WHERE id = 0");
 
-            PandoDriver.stop(urls.get(0));
+            PandoDriver.stop(cluster.urls.get(0));
             rows(db, "UPDATE accounts SET cents = 2 WHERE id = 1", "COMMIT");
         }
-        try (Connection db = connect(2)) {
+        try (Connection db = cluster.connect(2)) {
             assertThat(rows(db, "SELECT cents FROM accounts WHERE id < 2")).isEqualTo("1 2");
         }
     }
 
     @Test
+    void memberWithoutAMajorityNeitherReadsNorWrites() throws SQLException {
+        try (Connection db = DriverManager.getConnection(cluster.urls.get(2) + "&busy_timeout=300")) {
+            PandoDriver.stop(cluster.urls.get(1));
+            PandoDriver.stop(cluster.urls.get(0));
+
+            failsWith("08006", () -> rows(db, "SELECT * FROM accounts"));
+            failsWith("08006", () -> rows(db, "DELETE FROM accounts"));
+        }
+    }
+
+    @Test
     void anotherMemberTakesTheLockFromAStalledHolder() throws SQLException {
-        try (Connection stalled = connect(1);
-                Connection other = connect(2)) {
+        try (Connection stalled = cluster.connect(1);
+                Connection other = cluster.connect(2)) {
             rows(
                     stalled,
                     "BEGIN",
@@ -185,7 +149,7 @@ final class ClusterTest {
 
     @Test
     void leaderAcceptsACommitOnlyOnTheLatestStateAndOnlyIfItReproducesIt() {
-        ServiceClient client = DriverService.SERVICE.of(memberAt(1));
+        ServiceClient client = DriverService.SERVICE.of(cluster.memberAt(1));
         Changes changes = new Changes(false, new SqlCode("3.0.0", false));
         changes.add(new Write("DELETE FROM accounts", List.of(), 0, null, Inputs.forReplay(), 99, null));
         long head = 2 + ACCOUNTS;

@@ -244,17 +244,4 @@ final class DriverTest {
         assertThat(db.isValid(1)).isFalse();
     }
 
-    @Test
-    void springTranslatesErrorsBehindAPool() {
-        try (HikariDataSource pool = new HikariDataSource()) {
-            pool.setJdbcUrl(url);
-            JdbcTemplate jdbc = new JdbcTemplate(pool);
-
-            assertThat(jdbc.queryForObject("SELECT v FROM t WHERE id = ?", Integer.class, 2))
-                    .isEqualTo(20);
-            assertThatThrownBy(() -> jdbc.update("INSERT INTO t (v) VALUES (?)", 10))
-                    .isInstanceOf(DuplicateKeyException.class);
-            assertThatThrownBy(() -> jdbc.update("DELETE FROM missing")).isInstanceOf(BadSqlGrammarException.class);
-        }
-    }
 }

@@ -2,6 +2,7 @@ package dev.pando.jdbc;
 
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.table;
 
@@ -10,6 +11,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Future;
+import com.zaxxer.hikari.HikariDataSource;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import liquibase.Liquibase;
 import liquibase.database.jvm.JdbcConnection;
 import liquibase.resource.ClassLoaderResourceAccessor;
@@ -72,6 +81,53 @@ final class LibrariesTest {
         assertThat(flyway.migrate().migrationsExecuted).isEqualTo(2);
         assertThat(flyway.migrate().migrationsExecuted).isZero();
         assertThat(run("SELECT cents FROM account")).isEqualTo("101 101");
+    }
+
+    @Test
+    void flywayOnAllMembersAtOnceRunsEachMigrationOnce(@TempDir Path dir) throws Exception {
+        try (ThreeMembers cluster = new ThreeMembers(dir, "5s"); Connection db = cluster.connect(0)) {
+            assertThat(migrateAtOnce(cluster.urls, "db/first")).isEqualTo(1);
+            assertThat(migrateAtOnce(cluster.urls, "db/first", "db/second")).isEqualTo(1);
+
+            assertThat(rows(db, "SELECT cents FROM account")).isEqualTo("101 101");
+        }
+    }
+
+    /** Returns the number of migrations that have run. */
+    private static int migrateAtOnce(List<String> urls, String... locations) throws Exception {
+        CyclicBarrier together = new CyclicBarrier(urls.size());
+        List<Future<Integer>> starts = new ArrayList<>();
+        for (String url : urls) {
+            Flyway flyway = Flyway.configure()
+                    .dataSource(new PandoDataSource(url))
+                    .locations(locations)
+                    .load();
+            starts.add(Sql.elsewhere(() -> {
+                together.await();
+                return flyway.migrate().migrationsExecuted;
+            }));
+        }
+        int executed = 0;
+        for (Future<Integer> start : starts) {
+            executed += start.get();
+        }
+        return executed;
+    }
+
+    @Test
+    void springTranslatesErrorsBehindAPool() throws SQLException {
+        run("CREATE TABLE t (id INTEGER PRIMARY KEY, v UNIQUE)");
+        run("INSERT INTO t VALUES (1, 10), (2, 20)");
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(source.getUrl());
+            JdbcTemplate jdbc = new JdbcTemplate(pool);
+
+            assertThat(jdbc.queryForObject("SELECT v FROM t WHERE id = ?", Integer.class, 2))
+                    .isEqualTo(20);
+            assertThatThrownBy(() -> jdbc.update("INSERT INTO t (v) VALUES (?)", 10))
+                    .isInstanceOf(DuplicateKeyException.class);
+            assertThatThrownBy(() -> jdbc.update("DELETE FROM missing")).isInstanceOf(BadSqlGrammarException.class);
+        }
     }
 
     @Test

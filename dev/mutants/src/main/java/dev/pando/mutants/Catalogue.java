@@ -43,6 +43,7 @@ final class Catalogue {
                     CheckpointMutants.ALL,
                     RecordedSqlMutants.ALL,
                     CheckedEffectMutants.ALL,
+                    DriverMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
                     GroupClientMutants.ALL,

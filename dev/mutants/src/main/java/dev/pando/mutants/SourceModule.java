@@ -13,6 +13,7 @@ enum SourceModule {
     RECIPES("pando-recipes", "dev/pando/recipes"),
     SERVICE("pando-service", "dev/pando/service"),
     SQLITE("pando-sqlite", "dev/pando/sqlite"),
+    JDBC("pando-jdbc", "dev/pando/jdbc"),
     HTTP("pando-http", "dev/pando/http"),
     CLI("pando-cli", "dev/pando/cli"),
     /** Never mutated. Its tests are the scenarios. */
@@ -47,7 +48,7 @@ enum SourceModule {
 
     /** Returns whether the simulator and the scenarios run any of its code. */
     boolean isSimulated() {
-        return this != RECIPES && this != SERVICE && this != SQLITE && this != HTTP && this != CLI;
+        return this != RECIPES && this != SERVICE && this != SQLITE && this != JDBC && this != HTTP && this != CLI;
     }
 
     /** Returns the working directory of its tests, which is the same as under Maven. */

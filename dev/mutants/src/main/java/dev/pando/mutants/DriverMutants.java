@@ -1,0 +1,40 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.JDBC;
+
+import java.util.List;
+
+/** Faults in the rules that keep the JDBC driver's transactions serializable. */
+final class DriverMutants {
+    private DriverMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "driver-commit-ignores-its-base",
+                    "The leader does not ask for a new draft of a commit that was drafted on an earlier state.",
+                    JDBC.edit("internal/store/DriverService", "commit.base != decision.head", "false")),
+            Mutant.of(
+                    "driver-commit-is-not-verified",
+                    "The leader accepts changes that no member can apply.",
+                    JDBC.edit("internal/store/DriverStore", "verify(attempt, commit);", "")),
+            Mutant.of(
+                    "driver-draft-ignores-other-results",
+                    "A transaction commits although its statements now have other results.",
+                    JDBC.edit("internal/connection/Draft", " && again.digest().equals(steps.get(i).digest)", "")),
+            Mutant.of(
+                    "driver-draft-ignores-earlier-reads",
+                    "What a transaction has read before its first write does not count.",
+                    JDBC.edit("internal/connection/SnapshotReads", "snapshot.head == head", "true")),
+            Mutant.of(
+                    "driver-draft-ignores-later-commits",
+                    "A dropped draft repeats only its writes on a later state.",
+                    JDBC.edit("internal/connection/Draft", " && current.head() == base", "")),
+            Mutant.of(
+                    "driver-draft-draws-new-random-numbers",
+                    "A stalled transaction with random values always fails.",
+                    JDBC.edit("internal/connection/Draft", "attempt.rewind();", "")),
+            Mutant.of(
+                    "driver-read-needs-no-barrier",
+                    "A read misses an acknowledged commit.",
+                    JDBC.edit("internal/connection/Transaction", "if (!isLocking) {", "if (false) {")));
+}

@@ -1,0 +1,39 @@
+package dev.pando.jdbc;
+
+import dev.pando.Member;
+import dev.pando.jdbc.internal.member.DriverUrl;
+import dev.pando.jdbc.internal.member.EmbeddedMember;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+
+/** Runs a cluster in this JVM. Each member has its own URL. */
+final class ThreeMembers implements AutoCloseable {
+    final List<String> urls = new ArrayList<>();
+
+    ThreeMembers(Path dir, String lease) throws SQLException {
+        for (int i = 0; i < 3; i++) {
+            String role = i == 0 ? "found=true" : "join=" + memberAt(0).self().address();
+            urls.add("jdbc:pando:" + dir.resolve("member" + i)
+                    + "?listen=127.0.0.1:0&election-timeout=2s&busy_timeout=60000&lease=" + lease + "&" + role);
+            connect(i).close();
+        }
+    }
+
+    Connection connect(int index) throws SQLException {
+        return DriverManager.getConnection(urls.get(index));
+    }
+
+    Member memberAt(int index) {
+        return EmbeddedMember.of(DriverUrl.parse(urls.get(index), new Properties())).member();
+    }
+
+    @Override
+    public void close() {
+        urls.forEach(PandoDriver::stop);
+    }
+}
