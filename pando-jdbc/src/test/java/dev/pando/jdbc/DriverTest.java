@@ -13,6 +13,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +114,68 @@ final class DriverTest {
         assertThat(rows(db, "SELECT v FROM t ORDER BY id")).isEqualTo("11 20");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT id FROM t ORDER BY random() LIMIT 1", "SELECT count(*) FROM due"})
+    void stalledTransactionFailsIfASecondRunCannotCheckItsRead(String read) throws Exception {
+        rows(db, "CREATE VIEW due AS SELECT id FROM t WHERE v < unixepoch()");
+        db.setAutoCommit(false);
+        rows(db, read);
+        Connection other = connect("");
+        elsewhere(() -> rows(other, "UPDATE t SET v = 11 WHERE id = 1")).get();
+
+        failsWith("40001", () -> rows(db, "INSERT INTO t VALUES (5, 50)"));
+    }
+
+    @Test
+    void transactionThatCannotRegainTheLockKeepsNoWrite() throws Exception {
+        Connection stalled = connect("");
+        stalled.setAutoCommit(false);
+        PreparedStatement credit = stalled.prepareStatement("UPDATE t SET v = v + 1 WHERE id = 2");
+        rows(stalled, "UPDATE t SET v = v - 1 WHERE id = 1");
+        elsewhere(() -> rows(db, "BEGIN", "DELETE FROM t WHERE id = 9")).get();
+
+        Thread.currentThread().interrupt(); // ends the wait for the lock, as busy_timeout does
+        assertThatThrownBy(credit::execute).isInstanceOf(SQLException.class);
+        assertThat(Thread.interrupted()).isTrue();
+        rows(db, "ROLLBACK");
+
+        assertThatThrownBy(stalled::commit).isInstanceOf(SQLException.class);
+        assertThat(rows(db, "SELECT v FROM t ORDER BY id")).isEqualTo("10 20");
+    }
+
+    @Test
+    void clockOfAWriteIsNotThatOfItsPreparation() throws SQLException {
+        db.setAutoCommit(false);
+        String now = "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)";
+        PreparedStatement insert = db.prepareStatement("INSERT INTO t (v) VALUES (" + now + ") RETURNING v");
+        rows(db, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 100000) SELECT max(i) FROM n");
+        long beforeMs = System.currentTimeMillis();
+
+        assertThat(insert.executeQuery().getLong(1)).isGreaterThanOrEqualTo(beforeMs);
+    }
+
+    @Test
+    void failedWritesBeyondTheHistorysLimitStillAllowACommit() throws SQLException {
+        db.setAutoCommit(false);
+        PreparedStatement duplicate = db.prepareStatement("INSERT INTO t VALUES (1, ?)");
+        duplicate.setBytes(1, new byte[500_000]);
+        for (int i = 0; i < 80; i++) {
+            failsWith("23505", duplicate::execute);
+        }
+        rows(db, "INSERT INTO t VALUES (3, 30)");
+        db.commit();
+
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("3");
+    }
+
+    @Test
+    void errorOfABatchHasItsState() throws SQLException {
+        Statement batch = db.createStatement();
+        batch.addBatch("INSERT INTO t VALUES (1, 1)");
+
+        failsWith("23505", batch::executeBatch);
+    }
+
     @Test
     void secondWriterOnOneThreadFailsAtOnceUnlessTheFirstHasOnlyRead() throws SQLException {
         Connection other = connect("");
@@ -210,6 +273,8 @@ final class DriverTest {
                 .isEqualTo("t");
         assertThat(rows(db, "WITH s AS (SELECT * FROM sqlite_schema) SELECT count(*) FROM s"))
                 .isEqualTo("2");
+        assertThat(rows(db, "SELECT 'main.sqlite_master', name FROM sqlite_master ORDER BY rowid LIMIT 1"))
+                .isEqualTo("main.sqlite_master|t");
         assertThat(Sql.text(db.getMetaData().getTables(null, null, "%", new String[] {"TABLE"})))
                 .contains("|t|")
                 .doesNotContain("pando");

@@ -20,7 +20,7 @@ final class DriverMutants {
             Mutant.of(
                     "driver-draft-ignores-other-results",
                     "A transaction commits although its statements now have other results.",
-                    JDBC.edit("internal/connection/Draft", " && again.digest().equals(steps.get(i).digest)", "")),
+                    JDBC.edit("internal/connection/Draft", " && again.digest().equals(seen.get(i).digest)", "")),
             Mutant.of(
                     "driver-draft-ignores-earlier-reads",
                     "What a transaction has read before its first write does not count.",
@@ -32,7 +32,7 @@ final class DriverMutants {
             Mutant.of(
                     "driver-draft-draws-new-random-numbers",
                     "A stalled transaction with random values always fails.",
-                    JDBC.edit("internal/connection/Draft", "attempt.rewind();", "")),
+                    JDBC.edit("internal/connection/DraftAttempt", "position = 0;", "")),
             Mutant.of(
                     "driver-read-needs-no-barrier",
                     "A read misses an acknowledged commit.",

@@ -28,13 +28,10 @@ final class Draft implements Drafter {
     private final DraftAttempt attempt;
     private final SnapshotReads earlierReads;
     private final Duration timeout;
-    private final List<Seen> steps = new ArrayList<>();
+    private final History<Seen> steps = new History<>();
 
     /** Steps without a result, such as savepoints, that run before the next one with a result. */
     private final List<Step<?>> pending = new ArrayList<>();
-
-    /** The number of steps that only read. */
-    private int readCount;
 
     private @Nullable DriverStore store;
 
@@ -82,15 +79,12 @@ final class Draft implements Drafter {
      *
      * @throws SQLException if the transaction cannot continue. The step's own error is in the outcome
      */
-    <T> Outcome<T> run(Step<T> step, boolean isWrite) throws SQLException {
+    <T> Outcome<T> run(Step<T> step) throws SQLException {
         return onWriter(current -> {
             long startNanos = System.nanoTime();
             Outcome<T> outcome = runOn(current, step);
             workNanos += System.nanoTime() - startNanos;
-            readCount += isWrite ? 0 : 1;
-            if (isWrite || readCount <= SnapshotReads.MAX_READS) {
-                steps.add(new Seen(step, outcome.digest()));
-            }
+            steps.add(new Seen(step, outcome.digest()), step);
             return outcome;
         });
     }
@@ -130,7 +124,7 @@ final class Draft implements Drafter {
                 attempt.startStatement();
                 Recording restored = hasDraft ? Objects.requireNonNull(recording) : restore(current, writer);
                 for (Step<?> step : pending) {
-                    steps.add(new Seen(step, runOn(restored, step).digest()));
+                    steps.add(new Seen(step, runOn(restored, step).digest()), step);
                 }
                 pending.clear();
                 return work.run(restored);
@@ -157,13 +151,14 @@ final class Draft implements Drafter {
         }
         store = current;
         base = current.head();
-        attempt.rewind();
+        attempt.begin();
         Recording fresh = writer.record(attempt, start);
         recording = fresh;
-        boolean isSame = readCount <= SnapshotReads.MAX_READS && earlierReads.holdAt(base, step -> runOn(fresh, step));
-        for (int i = 0; i < steps.size() && isSame; i++) {
-            Outcome<?> again = runOn(fresh, steps.get(i).step);
-            isSame = again.isRepeatable() && again.digest().equals(steps.get(i).digest);
+        boolean isSame = steps.isComplete() && earlierReads.holdAt(base, step -> runOn(fresh, step));
+        List<Seen> seen = steps.entries();
+        for (int i = 0; i < seen.size() && isSame; i++) {
+            Outcome<?> again = runOn(fresh, seen.get(i).step);
+            isSame = again.isRepeatable() && again.digest().equals(seen.get(i).digest);
         }
         if (!isSame) {
             throw Errors.conflict("The transaction did not hold the write lock all the time, and another one may have"

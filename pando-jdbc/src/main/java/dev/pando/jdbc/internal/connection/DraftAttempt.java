@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class DraftAttempt implements Attempt {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final long dateMs = System.currentTimeMillis();
     private final int maxChangeBytes;
     private final Duration timeout;
 
@@ -28,6 +27,10 @@ final class DraftAttempt implements Attempt {
     private final BooleanSupplier shouldStop;
 
     private final List<Long> generated = new ArrayList<>();
+
+    /** 0 until the first draft begins. */
+    private long dateMs;
+
     private int position;
     private long startNanos;
 
@@ -45,7 +48,10 @@ final class DraftAttempt implements Attempt {
         exceeded = null;
     }
 
-    void rewind() {
+    void begin() {
+        if (dateMs == 0) {
+            dateMs = System.currentTimeMillis();
+        }
         position = 0;
     }
 

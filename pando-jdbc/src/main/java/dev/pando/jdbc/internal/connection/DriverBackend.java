@@ -12,7 +12,9 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * therefore only a stand-in, on an empty database of the connection's own.
  */
 final class DriverBackend implements Backend {
-    private static final Pattern FOREIGN_KEYS = Pattern.compile("(?i)PRAGMA\\s+(\\w+\\.)?foreign_keys\\s*;?");
+    /** The pragmas that read a setting of this connection, which no snapshot has. */
+    private static final Pattern OWN_SETTING =
+            Pattern.compile("(?i)PRAGMA\\s+(?:\\w+\\.)?(foreign_keys|recursive_triggers|legacy_alter_table)\\s*;?");
 
     private final Database database;
     private final ConnectionOptions options;
@@ -121,10 +125,14 @@ final class DriverBackend implements Backend {
     @Override
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public @Nullable Rows report(Compiled statement, List<@Nullable Object> values) throws SQLException {
-        if (FOREIGN_KEYS.matcher(statement.parsed.text()).matches()) {
-            Rows.Column column = new Rows.Column("foreign_keys", "", Types.INTEGER, "INTEGER");
-            return new Rows(
-                    List.of(column), List.of(Collections.<@Nullable Object>singletonList(hasForeignKeys ? 1L : 0L)));
+        Matcher pragma = OWN_SETTING.matcher(statement.parsed.text());
+        if (pragma.matches()) {
+            String name = pragma.group(1).toLowerCase(Locale.ROOT);
+            boolean isOn = name.equals("foreign_keys")
+                    ? hasForeignKeys
+                    : Setting.valueOf(name.toUpperCase(Locale.ROOT)).isOnIn(settings);
+            Rows.Column column = new Rows.Column(name, "", Types.INTEGER, "INTEGER");
+            return new Rows(List.of(column), List.of(Collections.<@Nullable Object>singletonList(isOn ? 1L : 0L)));
         }
         return run(current -> current.read(Step.reading(statement.parsed.text(), values, 0)))
                 .rows();
@@ -244,6 +252,13 @@ final class DriverBackend implements Backend {
     @Override
     public void hintReadOnly(boolean hint) {
         isReadOnly = hint;
+    }
+
+    @Override
+    public void noteCall() {
+        if (transaction != null) {
+            transaction.noteActivity();
+        }
     }
 
     @Override

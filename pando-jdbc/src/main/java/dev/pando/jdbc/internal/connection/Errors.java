@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.CommandRejectedException;
 import dev.pando.RaftException;
+import java.sql.BatchUpdateException;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
@@ -19,6 +20,11 @@ final class Errors {
 
     /** Keeps SQLite's message and code, by which Hibernate's dialect recognizes an error. */
     static SQLException translate(SQLException error) {
+        if (error instanceof BatchUpdateException batch && batch.getCause() instanceof SQLException failed) {
+            SQLException cause = translate(failed);
+            return new BatchUpdateException(
+                    batch.getMessage(), cause.getSQLState(), cause.getErrorCode(), batch.getUpdateCounts(), cause);
+        }
         if (!(error instanceof SQLiteException sqlite)) {
             return error;
         }

@@ -43,40 +43,10 @@ record Outcome<T>(@Nullable T value, @Nullable SQLException error) {
                         && !(error instanceof SQLTransactionRollbackException));
     }
 
-    /** Returns the SHA-256 of everything that the application can see of this outcome. */
+    /** Returns a hash of everything that the application can see of this outcome. */
     String digest() {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM must have SHA-256.", e);
-        }
-        add(digest, error == null ? value : Arrays.asList("error", error.getErrorCode(), error.getMessage()));
-        return Base64.getEncoder().encodeToString(digest.digest());
-    }
-
-    private static void add(MessageDigest digest, @Nullable Object part) {
-        if (part instanceof Step.Written written) {
-            add(digest, List.of(written.result(), written.changedRows(), written.lastRowId()));
-        } else if (part instanceof Backend.Result result) {
-            add(digest, Arrays.asList(result.rows(), result.totalChanges()));
-        } else if (part instanceof Rows rows) {
-            add(digest, List.of(rows.columns(), rows.values()));
-        } else if (part instanceof List<?> list) {
-            addBytes(digest, "List", Integer.toString(list.size()).getBytes(UTF_8));
-            list.forEach(element -> add(digest, element));
-        } else if (part instanceof byte[] bytes) {
-            addBytes(digest, "Blob", bytes);
-        } else {
-            addBytes(
-                    digest,
-                    part == null ? "Null" : part.getClass().getName(),
-                    String.valueOf(part).getBytes(UTF_8));
-        }
-    }
-
-    private static void addBytes(MessageDigest digest, String type, byte[] bytes) {
-        digest.update((type + " " + bytes.length + " ").getBytes(UTF_8));
-        digest.update(bytes);
+        Digest digest = new Digest();
+        digest.add(error == null ? value : Arrays.asList("error", error.getErrorCode(), error.getMessage()));
+        return digest.finish();
     }
 }

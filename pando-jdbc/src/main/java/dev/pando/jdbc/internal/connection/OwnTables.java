@@ -12,11 +12,13 @@ final class OwnTables {
     private static final String TABLE = "pando_records";
     private static final Set<String> SCHEMA_TABLES = Set.of("SQLITE_MASTER", "SQLITE_SCHEMA");
     private static final Pattern MENTION = Pattern.compile("(?i)sqlite_(master|schema)");
+
+    /** Matches a string literal as the first group, or else the database's name before one of those tables. */
     private static final Pattern QUALIFIER =
-            Pattern.compile("(?i)[\"`\\[]?\\bmain[\"`\\]]?\\.(?=[\"`\\[]?sqlite_(master|schema))");
+            Pattern.compile("(?i)('[^']*')|[\"`\\[]?\\bmain[\"`\\]]?\\.(?=[\"`\\[]?sqlite_(master|schema))");
+
+    private static final Pattern ROW_ID = Pattern.compile("(?i)\\browid\\b");
     private static final Pattern WITH = Pattern.compile("(?i)^WITH\\b(\\s+RECURSIVE\\b)?");
-    private static final String VISIBLE = " AS (SELECT * FROM main.sqlite_schema WHERE tbl_name <> '" + TABLE + "')";
-    private static final String VIEWS = " sqlite_master" + VISIBLE + ", sqlite_schema" + VISIBLE;
 
     private OwnTables() {}
 
@@ -25,11 +27,14 @@ final class OwnTables {
         if (!MENTION.matcher(select).find() || !namesSchemaTable(select)) {
             return select;
         }
-        String unqualified = QUALIFIER.matcher(select).replaceAll("");
+        String unqualified = QUALIFIER.matcher(select).replaceAll("$1");
+        String columns = ROW_ID.matcher(select).find() ? "*, rowid" : "*";
+        String visible = " AS (SELECT " + columns + " FROM main.sqlite_schema WHERE tbl_name <> '" + TABLE + "')";
+        String views = " sqlite_master" + visible + ", sqlite_schema" + visible;
         Matcher with = WITH.matcher(unqualified);
         return with.find()
-                ? with.group() + VIEWS + "," + unqualified.substring(with.end())
-                : "WITH" + VIEWS + " " + unqualified;
+                ? with.group() + views + "," + unqualified.substring(with.end())
+                : "WITH" + views + " " + unqualified;
     }
 
     private static boolean namesSchemaTable(String select) {

@@ -13,23 +13,20 @@ final class SnapshotCursor implements Cursor {
     private final Snapshot snapshot;
     private final Compiled statement;
     private final ResultSet rows;
-    private final Runnable onUse;
 
-    private SnapshotCursor(Snapshot snapshot, Compiled statement, ResultSet rows, Runnable onUse) {
+    private SnapshotCursor(Snapshot snapshot, Compiled statement, ResultSet rows) {
         this.snapshot = snapshot;
         this.statement = statement;
         this.rows = rows;
-        this.onUse = onUse;
         snapshot.addUser();
     }
 
-    /** @param onUse called for each row */
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
-    static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows, Runnable onUse)
+    static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows)
             throws SQLException {
         Compiled statement = snapshot.compile(snapshot.pool(), sql);
         try {
-            return new SnapshotCursor(snapshot, statement, snapshot.read(() -> statement.open(values, maxRows)), onUse);
+            return new SnapshotCursor(snapshot, statement, snapshot.read(() -> statement.open(values, maxRows)));
         } catch (SQLException e) {
             snapshot.pool().release(statement);
             throw e;
@@ -43,7 +40,6 @@ final class SnapshotCursor implements Cursor {
 
     @Override
     public boolean next() throws SQLException {
-        onUse.run();
         return snapshot.read(rows::next);
     }
 

@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
  * the transaction later writes on another state, this class repeats them on both. One thread uses it at a time.
  */
 final class SnapshotReads {
-    /** A transaction with more reads fails if the state changes, so that it needs no unbounded list of them. */
-    static final int MAX_READS = 10_000;
-
-    private final List<Step<?>> reads = new ArrayList<>();
+    private final History<Step<?>> reads = new History<>();
     private @Nullable Snapshot snapshot;
 
     @Nullable Snapshot snapshot() {
@@ -26,9 +23,7 @@ final class SnapshotReads {
     }
 
     void add(Step<?> read) {
-        if (reads.size() <= MAX_READS) {
-            reads.add(read);
-        }
+        reads.add(read, read);
     }
 
     /**
@@ -41,10 +36,10 @@ final class SnapshotReads {
         if (snapshot == null || snapshot.head == head) {
             return true;
         }
-        if (reads.size() > MAX_READS) {
+        if (!reads.isComplete()) {
             return false;
         }
-        for (Step<?> read : reads) {
+        for (Step<?> read : reads.entries()) {
             Outcome<?> then = Outcome.of(read, snapshot.pool(), snapshot);
             if (!then.isRepeatable()
                     || !then.digest().equals(onState.apply(read).digest())) {

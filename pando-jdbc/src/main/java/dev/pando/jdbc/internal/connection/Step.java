@@ -12,10 +12,36 @@ interface Step<T> {
     /** Returns what the application learns: a value that {@link Outcome} can digest. */
     T run(StatementPool pool, Backend backend) throws SQLException;
 
+    /** Estimates what keeping this step costs. */
+    default long heapBytes() {
+        return heapBytesOf("", List.of());
+    }
+
+    static long heapBytesOf(String sql, List<?> values) {
+        long bytes = 200 + sql.length();
+        for (Object value : values) {
+            bytes += 24;
+            if (value instanceof byte[] blob) {
+                bytes += blob.length;
+            } else if (value instanceof String text) {
+                bytes += text.length();
+            }
+        }
+        return bytes;
+    }
+
+    /** A step that holds a statement and its parameters. */
+    record Sized<T>(long heapBytes, Step<T> work) implements Step<T> {
+        @Override
+        public T run(StatementPool pool, Backend backend) throws SQLException {
+            return work.run(pool, backend);
+        }
+    }
+
     /** Returns a step that reads the whole result of a statement. */
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     static Step<Backend.Result> reading(String sql, List<@Nullable Object> values, long maxRows) {
-        return (pool, backend) -> {
+        Step<Backend.Result> work = (pool, backend) -> {
             Compiled statement = backend.compile(pool, sql);
             try {
                 return backend.read(() -> new Backend.Result(statement.readAll(values, maxRows), 0));
@@ -23,6 +49,7 @@ interface Step<T> {
                 pool.release(statement);
             }
         };
+        return new Sized<>(heapBytesOf(sql, values), work);
     }
 
     static Step<Compiled.Shape> describing(String sql) {
@@ -39,7 +66,7 @@ interface Step<T> {
     /** @param onRollback runs if the statement fails, and demands the rollback of its transaction */
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     static Step<Written> writing(String sql, List<@Nullable Object> values, Runnable onRollback) {
-        return (pool, backend) -> {
+        Step<Written> work = (pool, backend) -> {
             Compiled statement = backend.compile(pool, sql);
             try {
                 Backend.Result result = backend.write(statement, values, onRollback);
@@ -48,6 +75,7 @@ interface Step<T> {
                 pool.release(statement);
             }
         };
+        return new Sized<>(heapBytesOf(sql, values), work);
     }
 
     /** The result of a write, and the connection's counters after it. */

@@ -59,8 +59,26 @@ final class Transaction {
                     failure);
         }
         if (isLocking) {
-            claim.hold(options.busyTimeout());
+            holdLock();
         }
+    }
+
+    /** An application runs its transaction again after this error, so nothing of the first run may remain. */
+    private void holdLock() throws SQLException {
+        try {
+            claim.hold(options.busyTimeout());
+        } catch (SQLException e) {
+            if (hasWritten || reads.snapshot() != null) {
+                failure = e;
+                end();
+            }
+            throw e;
+        }
+    }
+
+    /** Keeps the lock from expiring while the application uses its connection. */
+    void noteActivity() {
+        claim.touch();
     }
 
     /** Returns the shape of a statement, without a barrier or the lock. Returns null if that fails. */
@@ -86,7 +104,7 @@ final class Transaction {
     <T> T read(Step<T> step) throws SQLException {
         beforeStatement();
         if (hasWritten) {
-            return onDraft(() -> draft.run(step, /* isWrite= */ false)).get();
+            return onDraft(() -> draft.run(step)).get();
         }
         Snapshot snapshot = snapshot();
         reads.add(step);
@@ -95,14 +113,13 @@ final class Transaction {
 
     /** Starts a {@code SELECT}. After a write, the draft may be dropped at any time, so the whole result is read at once. */
     Backend.Opened open(String sql, List<@Nullable Object> values, long maxRows) throws SQLException {
-        Step<Backend.Result> step = Step.reading(sql, values, maxRows);
         if (hasWritten) {
-            return new Backend.Opened(null, read(step).rows());
+            return new Backend.Opened(null, read(Step.reading(sql, values, maxRows)).rows());
         }
         beforeStatement();
         Snapshot snapshot = snapshot();
-        reads.add(step);
-        return new Backend.Opened(SnapshotCursor.open(snapshot, sql, values, maxRows, claim::touch), null);
+        reads.add(new StreamedRead(sql, values, maxRows));
+        return new Backend.Opened(SnapshotCursor.open(snapshot, sql, values, maxRows), null);
     }
 
     private Snapshot snapshot() throws SQLException {
@@ -126,7 +143,7 @@ final class Transaction {
         beforeStatement();
         hasWritten = true;
         claim.noteWrite();
-        return onDraft(() -> draft.run(step, /* isWrite= */ true)).get();
+        return onDraft(() -> draft.run(step)).get();
     }
 
     /** Adds a step that has no result, and that only matters once the transaction writes. */

@@ -40,6 +40,7 @@ public final class DriverStore implements EffectStore<Decision, WriteLock>, Brow
     public final Snapshots snapshots;
 
     private final RecordedDatabase database;
+    private final DeferredRecords records;
 
     /** Guards the database. It is fair, so that a long transaction lets the state machine thread in. */
     private final ReentrantLock mutex = new ReentrantLock(true);
@@ -56,6 +57,9 @@ public final class DriverStore implements EffectStore<Decision, WriteLock>, Brow
     /** The leader's last decision in the running batch; null if there is none. Used on the state machine thread. */
     private @Nullable Decision decided;
 
+    /** Whether the running batch has applied a commit. Used on the state machine thread. */
+    private boolean hasCommit;
+
     /** Work on the writing connection. */
     public interface Loan<T> {
         /** @param hasDraft whether the borrower's draft is still in the connection */
@@ -66,6 +70,7 @@ public final class DriverStore implements EffectStore<Decision, WriteLock>, Brow
         DatabaseFiles.requireOwnFiles(context);
         database = new RecordedDatabase(context, DatabaseFiles.DATA, options);
         snapshots = new Snapshots(database::openForReading);
+        records = new DeferredRecords(guarded(database.records()));
         byte[] storedLock = database.records().read(LOCK);
         lock = storedLock == null ? WriteLock.FREE : WriteLock.decode(storedLock);
         head = headIn(database.records().read(HEAD));
@@ -206,13 +211,12 @@ public final class DriverStore implements EffectStore<Decision, WriteLock>, Brow
     @Override
     public void apply(byte[] encoded, long leaderDateMs) {
         DriverChanges changes = DriverChanges.decode(encoded);
-        withoutDraft(() -> {
-            if (changes.statements().length > 0) {
-                applyCommit(changes);
-            }
-            database.records().write(Map.of(LOCK, changes.lock()), List.of());
-            lock = WriteLock.decode(changes.lock());
-        });
+        if (changes.statements().length > 0) {
+            hasCommit = true;
+            withoutDraft(() -> applyCommit(changes));
+        }
+        records.write(Map.of(LOCK, changes.lock()), List.of());
+        lock = WriteLock.decode(changes.lock());
     }
 
     private void applyCommit(DriverChanges changes) {
@@ -227,31 +231,44 @@ public final class DriverStore implements EffectStore<Decision, WriteLock>, Brow
         database.records().write(Map.of(HEAD, Codec.longs().encode(next)), List.of());
     }
 
+    /** A batch that only changes the lock leaves the database and any draft alone. */
     @Override
     public void endBatch() {
+        if (hasCommit) {
+            save();
+            hasCommit = false;
+        }
+        snapshots.endIdle();
+    }
+
+    private void save() {
         withoutDraft(() -> {
+            records.save();
             database.endBatch();
-            snapshots.afterBatch(database.schemaReloads());
+            snapshots.noteReloads(database.schemaReloads());
         });
     }
 
     @Override
     public Records records() {
-        Records records = database.records();
+        return records;
+    }
+
+    private Records guarded(Records stored) {
         return new Records() {
             @Override
             public byte @Nullable [] read(String name) {
-                return locked(() -> records.read(name));
+                return locked(() -> stored.read(name));
             }
 
             @Override
             public List<String> list(String from, int limit) {
-                return locked(() -> records.list(from, limit));
+                return locked(() -> stored.list(from, limit));
             }
 
             @Override
             public void write(Map<String, byte[]> written, List<String> deleted) {
-                withoutDraft(() -> records.write(written, deleted));
+                withoutDraft(() -> stored.write(written, deleted));
             }
         };
     }
@@ -286,19 +303,31 @@ public final class DriverStore implements EffectStore<Decision, WriteLock>, Brow
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) {
         return locked(() -> {
-            dropDraft();
+            save();
             return database.checkpoint(empty);
         });
     }
 
+    /** The member may keep the file, so it must have all records. A batch that has failed is never committed. */
     @Override
     public void close() {
         isClosed = true; // interrupts a running statement
         snapshots.close();
-        locked(() -> {
+        mutex.lock();
+        try (database) {
             drafter = null;
-            database.close();
-            return true;
-        });
+            if (!hasCommit) {
+                saveRecordsAtClose();
+            }
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    private void saveRecordsAtClose() {
+        if (records.hasUnsaved()) {
+            database.rollBack();
+            save();
+        }
     }
 }

@@ -76,8 +76,11 @@ public final class Snapshots {
         }
     }
 
-    void afterBatch(long writerReloads) {
+    void noteReloads(long writerReloads) {
         schemaReloads = writerReloads;
+    }
+
+    void endIdle() {
         long nowNanos = System.nanoTime();
         for (Snapshot snapshot : open) {
             if (snapshot.idleNanos(nowNanos) > IDLE_TIMEOUT.toNanos()) {

@@ -121,6 +121,9 @@ public interface Backend {
 
     // The remaining methods concern a connection as a whole, which a handler does not own.
 
+    /** Called at the start of each JDBC call. */
+    default void noteCall() {}
+
     default void hintReadOnly(boolean isReadOnly) {}
 
     default boolean isValid() {

@@ -61,6 +61,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         }
         turns.lock();
         try {
+            connections.backend.noteCall();
             return dispatch(self, method, arguments);
         } catch (SQLException e) {
             throw connections.backend.translate(e);

@@ -1,0 +1,51 @@
+package dev.pando.jdbc.internal.connection;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Rows;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The SHA-256 of results that the application has seen. One thread uses it. */
+final class Digest {
+    private final MessageDigest sha256;
+
+    Digest() {
+        try {
+            sha256 = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JVM must have SHA-256.", e);
+        }
+    }
+
+    void add(@Nullable Object part) {
+        if (part instanceof Step.Written written) {
+            add(List.of(written.result(), written.changedRows(), written.lastRowId()));
+        } else if (part instanceof Backend.Result result) {
+            add(Arrays.asList(result.rows(), result.totalChanges()));
+        } else if (part instanceof Rows rows) {
+            add(List.of(rows.columns(), rows.values()));
+        } else if (part instanceof List<?> list) {
+            addBytes("List", Integer.toString(list.size()).getBytes(UTF_8));
+            list.forEach(this::add);
+        } else if (part instanceof byte[] bytes) {
+            addBytes("Blob", bytes);
+        } else {
+            addBytes(part == null ? "Null" : part.getClass().getName(), String.valueOf(part).getBytes(UTF_8));
+        }
+    }
+
+    private void addBytes(String type, byte[] bytes) {
+        sha256.update((type + " " + bytes.length + " ").getBytes(UTF_8));
+        sha256.update(bytes);
+    }
+
+    String finish() {
+        return Base64.getEncoder().encodeToString(sha256.digest());
+    }
+}

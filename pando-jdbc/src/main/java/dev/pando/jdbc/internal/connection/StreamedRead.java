@@ -1,0 +1,70 @@
+package dev.pando.jdbc.internal.connection;
+
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Repeats a {@code SELECT} that the application has streamed from a snapshot, and returns the digest of its rows. */
+@SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
+record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) implements Step<String> {
+    /** The functions that may return something else in a second run, as a program of SQLite names them. */
+    private static final Pattern VOLATILE = Pattern.compile(
+            "(random(blob)?|date(time)?|time(diff)?|julianday|unixepoch|strftime|current_\\w+)\\(-?\\d+\\)");
+
+    @Override
+    public String run(StatementPool pool, Backend backend) throws SQLException {
+        if (isVolatile(pool, backend)) {
+            throw new SQLTransactionRollbackException("A second run cannot show what the first one has returned.");
+        }
+        Compiled statement = backend.compile(pool, sql);
+        try {
+            return backend.read(() -> digestOf(statement.open(values, maxRows)));
+        } finally {
+            pool.release(statement);
+        }
+    }
+
+    /** Looks at the program, because a view can hide a call. */
+    private boolean isVolatile(StatementPool pool, Backend backend) throws SQLException {
+        Compiled explain = backend.compile(pool, "EXPLAIN " + sql);
+        try {
+            return backend.read(() -> callsVolatile(explain.open(values, 0)));
+        } finally {
+            pool.release(explain);
+        }
+    }
+
+    private static boolean callsVolatile(ResultSet program) throws SQLException {
+        boolean isFound = false;
+        while (program.next()) {
+            isFound |= program.getString("opcode").contains("Func")
+                    && VOLATILE.matcher(String.valueOf(program.getString("p4"))).matches();
+        }
+        return isFound;
+    }
+
+    private static String digestOf(ResultSet rows) throws SQLException {
+        Digest digest = new Digest();
+        int columns = rows.getMetaData().getColumnCount();
+        for (int i = 1; i <= columns; i++) {
+            digest.add(rows.getMetaData().getColumnName(i));
+        }
+        while (rows.next()) {
+            for (int i = 1; i <= columns; i++) {
+                digest.add(rows.getObject(i));
+            }
+        }
+        return digest.finish();
+    }
+
+    @Override
+    public long heapBytes() {
+        return Step.heapBytesOf(sql, values);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.pando.jdbc.internal.store;
+
+import dev.pando.service.store.Records;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps changed records in memory until the store needs its writing connection anyway. Otherwise each renewal of the
+ * lock would drop the holder's draft. Used on the state machine thread.
+ */
+final class DeferredRecords implements Records {
+    private final Records stored;
+
+    /** A null value stands for a deletion. */
+    private final Map<String, byte @Nullable []> unsaved = new HashMap<>();
+
+    DeferredRecords(Records stored) {
+        this.stored = stored;
+    }
+
+    @Override
+    public byte @Nullable [] read(String name) {
+        return unsaved.containsKey(name) ? unsaved.get(name) : stored.read(name);
+    }
+
+    @Override
+    public List<String> list(String from, int limit) {
+        save();
+        return stored.list(from, limit);
+    }
+
+    @Override
+    public void write(Map<String, byte[]> written, List<String> deleted) {
+        unsaved.putAll(written);
+        deleted.forEach(name -> unsaved.put(name, null));
+    }
+
+    boolean hasUnsaved() {
+        return !unsaved.isEmpty();
+    }
+
+    void save() {
+        if (!hasUnsaved()) {
+            return;
+        }
+        Map<String, byte[]> written = new HashMap<>();
+        List<String> deleted = new ArrayList<>();
+        for (String name : unsaved.keySet()) {
+            byte[] value = unsaved.get(name);
+            if (value == null) {
+                deleted.add(name);
+            } else {
+                written.put(name, value);
+            }
+        }
+        stored.write(written, deleted);
+        unsaved.clear();
+    }
+}
