@@ -87,7 +87,12 @@ final class PandoMetricsTest {
             assertThat(registry.get("pando.failing").gauges())
                     .map(gauge -> gauge.getId().getTag("kind") + "=" + gauge.value())
                     .containsExactlyInAnyOrder(
-                            "snapshot=0.0", "projection=1.0", "migration=0.0", "deadline=0.0", "handler=0.0");
+                            "snapshot=0.0",
+                            "projection=1.0",
+                            "migration=0.0",
+                            "deadline=0.0",
+                            "handler=0.0",
+                            "mismatch=0.0");
         }
     }
 
