@@ -1,7 +1,5 @@
 package dev.pando.jdbc;
 
-import dev.pando.jdbc.internal.connection.ConnectionOptions;
-import dev.pando.jdbc.internal.connection.Database;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.EmbeddedMember;
 import java.nio.file.Path;
@@ -51,15 +49,15 @@ public final class PandoDriver implements Driver {
 
     /**
      * Writes a plain SQLite file with every commit that was acknowledged before this call. Transactions continue
-     * meanwhile. Like a connection, the call starts the URL's member unless it is running.
+     * meanwhile. The call resumes the URL's member unless it is running.
      *
      * @param file a new file, which appears only once it is complete
-     * @throws SQLException if the member cannot serve, or if the file exists or cannot be written
+     * @throws SQLException if the member has no data or cannot serve, or if the file exists or cannot be written
      */
     public static void export(String url, Path file) throws SQLException {
         Objects.requireNonNull(file, "file");
-        onDatabase(url, new Properties(), (database, options) -> {
-            database.export(file, options.busyTimeout());
+        onMember(url, new Properties(), (member, parsed) -> {
+            member.openExisting(parsed).export(file, parsed.connection().busyTimeout());
             return file;
         });
     }
@@ -70,17 +68,18 @@ public final class PandoDriver implements Driver {
         if (!acceptsURL(url)) {
             return null;
         }
-        return onDatabase(url, Objects.requireNonNullElse(properties, new Properties()), Database::connect);
+        Properties given = Objects.requireNonNullElse(properties, new Properties());
+        return onMember(url, given, (member, parsed) -> member.open(parsed).connect(parsed.connection()));
     }
 
     private interface Work<T> {
-        T run(Database database, ConnectionOptions options) throws SQLException;
+        T run(EmbeddedMember member, DriverUrl url) throws SQLException, InterruptedException;
     }
 
-    private static <T> T onDatabase(String url, Properties properties, Work<T> work) throws SQLException {
+    private static <T> T onMember(String url, Properties properties, Work<T> work) throws SQLException {
         try {
             DriverUrl parsed = DriverUrl.parse(url, properties);
-            return work.run(EmbeddedMember.of(parsed).open(parsed), parsed.connection());
+            return work.run(EmbeddedMember.of(parsed), parsed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SQLNonTransientConnectionException(

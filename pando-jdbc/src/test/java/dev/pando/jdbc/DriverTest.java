@@ -6,7 +6,6 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.zaxxer.hikari.HikariDataSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -24,9 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.dao.DuplicateKeyException;
-import org.springframework.jdbc.BadSqlGrammarException;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests a cluster of one through its URL. */
 @Tag("real-clock")
@@ -169,6 +165,22 @@ final class DriverTest {
     }
 
     @Test
+    void batchThatOutlastsManyLeasesEnds() throws SQLException {
+        String brief = "jdbc:pando:" + dir.resolve("brief") + "?lease=1ms";
+        try (PandoDataSource source = new PandoDataSource(brief);
+                Connection alone = source.getConnection()) {
+            rows(alone, "CREATE TABLE t (v)", "BEGIN");
+            PreparedStatement insert = alone.prepareStatement("INSERT INTO t VALUES (1)");
+            for (int i = 0; i < 20_000; i++) {
+                insert.addBatch();
+            }
+            insert.executeBatch();
+
+            assertThat(rows(alone, "COMMIT", "SELECT count(*) FROM t")).isEqualTo("20000");
+        }
+    }
+
+    @Test
     void errorOfABatchHasItsState() throws SQLException {
         Statement batch = db.createStatement();
         batch.addBatch("INSERT INTO t VALUES (1, 1)");
@@ -308,5 +320,4 @@ final class DriverTest {
 
         assertThat(db.isValid(1)).isFalse();
     }
-
 }

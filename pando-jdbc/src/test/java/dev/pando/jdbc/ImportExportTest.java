@@ -5,8 +5,10 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.PandoClient;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -106,6 +108,27 @@ final class ImportExportTest {
         assertThatThrownBy(() -> PandoDriver.export(url, file)).hasMessageContaining("already exists");
         assertThat(run(url("second", "import=" + file), "SELECT count(*) FROM notes"))
                 .isEqualTo("3");
+    }
+
+    @Test
+    void exportOfAMistypedDirectoryCreatesNothing() {
+        assertThatThrownBy(() -> PandoDriver.export(url("typo", ""), dir.resolve("export.db")))
+                .hasMessageContaining("has no member's data");
+        assertThat(dir.resolve("typo")).doesNotExist();
+    }
+
+    @Test
+    void newClusterStartsFromABackup() throws IOException, SQLException {
+        String address = ports.address();
+        run(url("data", "found=true&listen=" + address + "&import=" + old), "INSERT INTO notes VALUES ('c')");
+        Path backup = dir.resolve("notes.backup");
+        try (PandoClient client = PandoClient.connect(address);
+                OutputStream out = Files.newOutputStream(backup)) {
+            client.backup(out);
+        }
+
+        assertThat(run(url("restored", "restore=" + backup), "SELECT text FROM notes"))
+                .isEqualTo("a b c");
     }
 
     @Test

@@ -6,19 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.table;
 
+import com.zaxxer.hikari.HikariDataSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Future;
-import com.zaxxer.hikari.HikariDataSource;
-import org.springframework.dao.DuplicateKeyException;
-import org.springframework.jdbc.BadSqlGrammarException;
-import org.springframework.jdbc.core.JdbcTemplate;
 import liquibase.Liquibase;
 import liquibase.database.jvm.JdbcConnection;
 import liquibase.resource.ClassLoaderResourceAccessor;
@@ -39,6 +36,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Uses SQL libraries with nothing but Pando's URL or data source. */
 @Tag("real-clock")
@@ -85,7 +85,8 @@ final class LibrariesTest {
 
     @Test
     void flywayOnAllMembersAtOnceRunsEachMigrationOnce(@TempDir Path dir) throws Exception {
-        try (ThreeMembers cluster = new ThreeMembers(dir, "5s"); Connection db = cluster.connect(0)) {
+        try (ThreeMembers cluster = new ThreeMembers(dir, "5s");
+                Connection db = cluster.connect(0)) {
             assertThat(migrateAtOnce(cluster.urls, "db/first")).isEqualTo(1);
             assertThat(migrateAtOnce(cluster.urls, "db/first", "db/second")).isEqualTo(1);
 

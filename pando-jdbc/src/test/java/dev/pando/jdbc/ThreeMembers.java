@@ -29,7 +29,8 @@ final class ThreeMembers implements AutoCloseable {
     }
 
     Member memberAt(int index) {
-        return EmbeddedMember.of(DriverUrl.parse(urls.get(index), new Properties())).member();
+        return EmbeddedMember.of(DriverUrl.parse(urls.get(index), new Properties()))
+                .member();
     }
 
     @Override

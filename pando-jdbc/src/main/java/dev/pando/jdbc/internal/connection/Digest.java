@@ -36,7 +36,9 @@ final class Digest {
         } else if (part instanceof byte[] bytes) {
             addBytes("Blob", bytes);
         } else {
-            addBytes(part == null ? "Null" : part.getClass().getName(), String.valueOf(part).getBytes(UTF_8));
+            addBytes(
+                    part == null ? "Null" : part.getClass().getName(),
+                    String.valueOf(part).getBytes(UTF_8));
         }
     }
 

@@ -1,18 +1,11 @@
 package dev.pando.jdbc.internal.connection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pando.sqlite.internal.connection.Fault;
 import dev.pando.sqlite.internal.jdbc.Backend;
-import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Arrays;
-import java.util.Base64;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;

@@ -22,8 +22,7 @@ final class SnapshotCursor implements Cursor {
     }
 
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
-    static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows)
-            throws SQLException {
+    static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows) throws SQLException {
         Compiled statement = snapshot.compile(snapshot.pool(), sql);
         try {
             return new SnapshotCursor(snapshot, statement, snapshot.read(() -> statement.open(values, maxRows)));

@@ -1,8 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.jdbc.internal.store.Snapshot;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -18,7 +18,7 @@ interface Step<T> {
     }
 
     static long heapBytesOf(String sql, List<?> values) {
-        long bytes = 200 + sql.length();
+        long bytes = 200L + sql.length();
         for (Object value : values) {
             bytes += 24;
             if (value instanceof byte[] blob) {

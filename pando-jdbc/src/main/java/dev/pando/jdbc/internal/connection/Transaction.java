@@ -114,7 +114,8 @@ final class Transaction {
     /** Starts a {@code SELECT}. After a write, the draft may be dropped at any time, so the whole result is read at once. */
     Backend.Opened open(String sql, List<@Nullable Object> values, long maxRows) throws SQLException {
         if (hasWritten) {
-            return new Backend.Opened(null, read(Step.reading(sql, values, maxRows)).rows());
+            return new Backend.Opened(
+                    null, read(Step.reading(sql, values, maxRows)).rows());
         }
         beforeStatement();
         Snapshot snapshot = snapshot();

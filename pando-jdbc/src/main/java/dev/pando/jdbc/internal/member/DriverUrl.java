@@ -37,7 +37,7 @@ public record DriverUrl(
         }
         String rest = url.substring(url.startsWith(LONG_PREFIX) ? LONG_PREFIX.length() : PREFIX.length());
         String[] parts = rest.split("\\?", 2);
-        if (parts[0].isBlank() || parts[0].startsWith(":memory:") || parts[0].startsWith("//")) {
+        if (parts[0].isBlank() || parts[0].matches("(:memory:|:resource:|file:|//).*")) {
             throw new IllegalArgumentException(
                     "The URL must name the member's data directory, as in " + PREFIX + "./data.");
         }

@@ -58,6 +58,14 @@ public final class EmbeddedMember {
         return current.database;
     }
 
+    /** Like {@link #open}, but never creates a member. */
+    public Database openExisting(DriverUrl url) throws InterruptedException {
+        if (!MemberOptions.holdsMember(url.directory())) {
+            throw new IllegalArgumentException("The directory " + url.directory() + " has no member's data.");
+        }
+        return open(url);
+    }
+
     /** Returns null if the member is not running. */
     public @Nullable Member member() {
         Running current = running;
@@ -67,7 +75,8 @@ public final class EmbeddedMember {
     private static Running start(DriverUrl url) {
         if (Files.isRegularFile(url.directory())) {
             throw new IllegalArgumentException(
-                    url.directory() + " is a file. The URL must name a data directory for Pando.");
+                    url.directory() + " is a file, but the URL must name a data directory. To start from a SQLite file,"
+                            + " add the option import.");
         }
         MemberOptions options = new MemberOptions(url.member());
         Duration lease = options.lease();

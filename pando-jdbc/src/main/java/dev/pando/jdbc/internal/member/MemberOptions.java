@@ -19,9 +19,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts a member from the options of a URL, which have the names of the CLI's flags and the starter's properties. */
 final class MemberOptions {
+    private static final Logger log = LoggerFactory.getLogger(MemberOptions.class);
+
     private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
 
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|)");
@@ -47,7 +51,7 @@ final class MemberOptions {
     private static final List<String> TLS = List.of("tls-cert", "tls-key", "tls-ca");
 
     static final List<String> NAMES = Stream.of(
-                    SETTERS.keySet(), TLS, List.of("listen", "join", "found", "import", "lease"))
+                    SETTERS.keySet(), TLS, List.of("listen", "join", "found", "import", "restore", "lease"))
             .flatMap(Collection::stream)
             .toList();
 
@@ -97,7 +101,6 @@ final class MemberOptions {
     Member start(RaftOptions options, Path directory) {
         String listen = values.get("listen");
         String join = values.get("join");
-        String imported = values.get("import");
         boolean hasPeers = values.containsKey("peers");
         boolean bootstraps = isOn("found", values.getOrDefault("found", "false"));
         if (hasPeers && (join != null || bootstraps)) {
@@ -106,11 +109,12 @@ final class MemberOptions {
         if (join != null && (listen == null || bootstraps)) {
             throw new IllegalArgumentException("The option join needs listen, and excludes found.");
         }
-        if (imported != null && !holdsMember(options, directory)) {
+        if (usesInitialData(directory)) {
             if (!hasPeers && listen != null && !bootstraps) {
-                throw new IllegalArgumentException("The option import creates a cluster, so it needs peers or found.");
+                throw new IllegalArgumentException(
+                        "The options import and restore create a cluster, so with listen they need peers or found.");
             }
-            return startFrom(Path.of(imported), options, listen);
+            return startWithInitialData(options, listen);
         }
         if (hasPeers) {
             return listen == null ? options.run() : options.run(listen);
@@ -124,23 +128,47 @@ final class MemberOptions {
         return bootstraps ? options.start(listen) : options.resume(listen);
     }
 
-    private static boolean holdsMember(RaftOptions options, Path directory) {
+    private boolean usesInitialData(Path directory) {
+        if (values.containsKey("import") && values.containsKey("restore")) {
+            throw new IllegalArgumentException("The options import and restore exclude each other.");
+        }
+        String file = values.getOrDefault("import", values.get("restore"));
+        if (file != null && holdsMember(directory)) {
+            log.warn(
+                    "The file {} is not read, because {} already has a member's data. Remove the option from the URL."
+                            + " To start from that file instead, move the data directories of all members away.",
+                    file,
+                    directory);
+            return false;
+        }
+        return file != null;
+    }
+
+    static boolean holdsMember(Path directory) {
         try {
-            return Files.isDirectory(directory) && DataDirectory.holdsMember(options.disk(), directory);
+            return Files.isDirectory(directory)
+                    && DataDirectory.holdsMember(Raft.options().disk(), directory);
         } catch (IOException e) {
             throw new UncheckedIOException("Could not read the data directory " + directory + ".", e);
         }
     }
 
-    /** Peers use the file only if none of them has data. Otherwise this member joins their cluster. */
-    private static Member startFrom(Path file, RaftOptions options, @Nullable String listen) {
-        try (DatabaseImport imported = new DatabaseImport(file)) {
-            Path backup = imported.convert(options);
-            if (options.peers().isEmpty()) {
-                return options.restore(Objects.requireNonNullElse(listen, ANY_LOOPBACK_PORT), backup);
-            }
-            return listen == null ? options.runOrRestore(backup, 0) : options.runOrRestore(listen, backup, 0);
+    private Member startWithInitialData(RaftOptions options, @Nullable String listen) {
+        String backup = values.get("restore");
+        if (backup != null) {
+            return restore(Path.of(backup), options, listen);
         }
+        try (DatabaseImport imported = new DatabaseImport(Path.of(Objects.requireNonNull(values.get("import"))))) {
+            return restore(imported.convert(options), options, listen);
+        }
+    }
+
+    /** Peers use the backup only if none of them has data. Otherwise this member joins their cluster. */
+    private static Member restore(Path backup, RaftOptions options, @Nullable String listen) {
+        if (options.peers().isEmpty()) {
+            return options.restore(Objects.requireNonNullElse(listen, ANY_LOOPBACK_PORT), backup);
+        }
+        return listen == null ? options.runOrRestore(backup, 0) : options.runOrRestore(listen, backup, 0);
     }
 
     private static List<String> listOf(String addresses) {

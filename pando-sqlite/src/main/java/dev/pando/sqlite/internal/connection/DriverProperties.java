@@ -137,7 +137,7 @@ public final class DriverProperties {
         return switch (name) {
             case "short_column_names" -> isOn(value) ? null : "Name the columns with AS";
             case "encoding" -> value.matches("(?i)'?utf-?8'?") ? null : "An imported database keeps its encoding";
-            case "password" -> value.isEmpty() ? null : "Encrypt the disk instead";
+            case "password" -> value.isEmpty() ? null : "Remove it. To protect the data, encrypt the disk";
             case "mode" -> value.equals("ro") ? "Only queries are read-only" : null;
             case "open_mode" -> isReadOnlyMode(value) ? "Only queries are read-only" : null;
             case "user_version", "application_id" -> "Run that PRAGMA in a migration";
