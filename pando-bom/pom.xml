@@ -40,6 +40,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pando</groupId>
+        <artifactId>pando-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
         <artifactId>pando-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -66,11 +71,6 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-sqlite</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.pando</groupId>
-        <artifactId>pando-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

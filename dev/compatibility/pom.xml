@@ -60,7 +60,7 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- These two only order the build: with the above and all dependencies, they are what the gate checks. -->
+    <!-- These three only order the build: with the above and all dependencies, they are what the gate checks. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-lab</artifactId>
@@ -77,6 +77,19 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-jdbc</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

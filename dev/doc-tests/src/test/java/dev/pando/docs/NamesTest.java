@@ -34,6 +34,7 @@ final class NamesTest {
     /** Types from other projects that the documentation mentions. */
     private static final Set<String> EXTERNAL_TYPES = Set.of(
             "BackupEngine",
+            "GenerationType",
             "JavaTimeModule",
             "JdbcTemplate",
             "Jdbi",
@@ -62,6 +63,7 @@ final class NamesTest {
             "java.io.",
             "java.nio.",
             "java.nio.file.",
+            "java.sql.",
             "java.time.",
             "java.nio.channels.",
             "java.net.",

@@ -235,8 +235,8 @@ final class RecordedSqlMutants {
                     "Another thread can use a handler's connection.",
                     SQLITE.edit(
                             "internal/jdbc/Connections",
-                            "!isEnded && thread.equals(Thread.currentThread())",
-                            "!isEnded")),
+                            "turns != null || thread.equals(Thread.currentThread())",
+                            "true")),
             Mutant.of(
                     "transaction-sql-connection-outlives-its-handler",
                     "A kept statement still writes.",

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 
 /** Runs japicmp on the published jars and reports source and binary incompatibilities in the release's exported API. */
 public final class ApiCheck implements Check {
-    /** The Spring Boot starter's dependencies, SQLite and Jackson 3, which the CLI's jar does not contain. */
+    /** The Spring Boot starter's dependencies, Flyway, SQLite and Jackson 3, which the CLI's jar does not contain. */
     private static final Pattern UNAVAILABLE_CLASSES = Pattern.compile(
-            "(org\\.springframework|org\\.aopalliance|net\\.javacrumbs|org\\.sqlite|tools\\.jackson)\\..*");
+            "(org\\.springframework|org\\.aopalliance|net\\.javacrumbs|org\\.flywaydb|org\\.sqlite|tools\\.jackson)\\..*");
 
     @Override
     public boolean isQuick() {
