@@ -88,6 +88,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
       <scope>test</scope>
     </dependency>

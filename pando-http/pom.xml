@@ -117,7 +117,7 @@
         </dependency>
         <dependency>
           <groupId>dev.pando</groupId>
-          <artifactId>pando-sqlite</artifactId>
+          <artifactId>pando-jdbc</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

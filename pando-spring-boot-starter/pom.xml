@@ -54,6 +54,11 @@
     <!-- For pando.http.listen. -->
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-jdbc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
       <optional>true</optional>
     </dependency>
@@ -161,8 +166,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.pando</groupId>
-      <artifactId>pando-sqlite</artifactId>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -80,13 +80,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-jdbc</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-sqlite</artifactId>
+      <artifactId>pando-jdbc</artifactId>
       <version>0.7.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>

@@ -11,6 +11,7 @@ module dev.pando.service {
     exports dev.pando.service.store to
             dev.pando.http,
             dev.pando.jdbc,
+            dev.pando.micrometer,
             dev.pando.sqlite;
     exports dev.pando.service.tools to
             dev.pando.http,

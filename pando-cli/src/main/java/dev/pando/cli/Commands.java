@@ -41,6 +41,7 @@ import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
 import dev.pando.cli.service.BrowseCommand;
 import dev.pando.cli.service.CallCommand;
+import dev.pando.cli.service.ExportSqliteCommand;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandProvider;
 import dev.pando.cli.support.CommonFlags;
@@ -66,7 +67,7 @@ final class Commands {
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
         counter call rows sql status members leave remove transfer reconfigure skip postpone-deadline
-        retire replace-state dismiss-alarm groups replace recover give-up-old backup
+        retire replace-state dismiss-alarm groups replace recover give-up-old backup export-sqlite
         compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
 
@@ -167,6 +168,7 @@ final class Commands {
             case "replace" -> new MemberCommand.Replace(environment);
             case "recover" -> new RecoverCommand(environment);
             case "backup" -> new BackupCommand(environment);
+            case "export-sqlite" -> new ExportSqliteCommand(environment);
             case "compact" -> new CompactCommand(environment);
             case "verify" -> new VerifyCommand(environment);
             case "dump" -> new DumpCommand(environment);

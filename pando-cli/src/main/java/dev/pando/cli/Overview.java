@@ -54,6 +54,7 @@ final class Overview {
           compact      Compact the log to free disk space
           quota        Show or change the size limit of a map, lock table or queue
           backup       Back up the cluster to a file
+          export-sqlite  Write the JDBC driver's database to a SQLite file
           skip         Skip the command that halted a state machine
           postpone-deadline  Postpone the deadline that halted a state machine
           retire       Retire a state machine permanently

@@ -1,7 +1,12 @@
 package dev.pando.jdbc;
 
+import dev.pando.Member;
+import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.EmbeddedMember;
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.service.Service;
+import dev.pando.service.TransactionalStore;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -36,6 +41,39 @@ public final class PandoDriver implements Driver {
 
     /** Creates a driver. {@link DriverManager} finds one by itself. */
     public PandoDriver() {}
+
+    /**
+     * Returns the driver's service, which is named {@code jdbc}. Add your own commands and queries to it, and implement
+     * them on the {@link #database}. Your declared names must not begin with {@code pando.}.
+     */
+    public static Service service() {
+        return DriverService.SERVICE;
+    }
+
+    /**
+     * Returns a URL's database, as the store of the {@link #service}. Its handlers take turns with the connections'
+     * transactions, and have the URL's settings.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
+    public static TransactionalStore<Connection, Connection> database(String url) {
+        DriverUrl parsed = DriverUrl.parse(url, new Properties());
+        return EmbeddedMember.of(parsed).database(parsed);
+    }
+
+    /**
+     * Starts a URL's member with further options, such as handlers or other state machines. The URL's connections then
+     * share that member. Once it has stopped, they fail until this method or {@link #stop} is called.
+     *
+     * @param options those in the URL take precedence
+     * @throws IllegalArgumentException if the URL is invalid, or the options name another data directory
+     * @throws IllegalStateException if the member is running, for example because a connection has started it
+     */
+    public static Member start(String url, RaftOptions options) {
+        DriverUrl parsed = DriverUrl.parse(url, new Properties());
+        return EmbeddedMember.of(parsed)
+                .start(parsed, Objects.requireNonNull(options, "options"), /* framework= */ null);
+    }
 
     /**
      * Stops the member of a URL gracefully, if it is running. Close the connections first, because their calls fail

@@ -17,12 +17,15 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -100,6 +103,73 @@ final class ClusterTest {
         return ids;
     }
 
+    /** The commands never pause, and the transactions do not pause until they have finished. */
+    @Test
+    void commandsAndTransactionsTakeTurns() throws Exception {
+        AtomicBoolean isOver = new AtomicBoolean();
+        CountDownLatch enoughCommands = new CountDownLatch(200);
+        List<Future<Integer>> commanders = new ArrayList<>();
+        for (int caller = 0; caller < 6; caller++) {
+            ServiceClient client = SqlService.SERVICE.of(cluster.memberAt(caller % 3));
+            commanders.add(elsewhere(() -> {
+                int count = 0;
+                for (; !isOver.get(); count++) {
+                    client.submit(new SqlService.Run("UPDATE accounts SET cents = cents + 1 WHERE id = 0"));
+                    enoughCommands.countDown();
+                }
+                return count;
+            }));
+        }
+        Future<List<String>> other = elsewhere(() -> transfer(1));
+        for (int rounds = 0; rounds == 0 || enoughCommands.getCount() > 0; rounds++) {
+            transfer(0);
+        }
+        other.get();
+        isOver.set(true);
+
+        int added = 0;
+        for (Future<Integer> commander : commanders) {
+            added += commander.get();
+        }
+        try (Connection db = cluster.connect(2)) {
+            assertThat(rows(db, "SELECT sum(cents) FROM accounts")).isEqualTo(Integer.toString(500 + added));
+        }
+    }
+
+    @Test
+    void replacedDatabaseRebuildsADraftAndEndsASnapshot() throws SQLException {
+        try (Connection writer = cluster.connect(1);
+                Connection reader = cluster.connect(1)) {
+            reader.setReadOnly(true);
+            rows(reader, "BEGIN", "SELECT cents FROM accounts");
+            rows(writer, "BEGIN", "SELECT cents FROM accounts", "UPDATE accounts SET cents = 1 WHERE id = 0");
+
+            cluster.memberAt(0).replaceState(cluster.memberAt(1).self().id());
+
+            failsWith("40001", () -> rows(reader, "SELECT cents FROM accounts"));
+            rows(writer, "UPDATE accounts SET cents = cents + 1 WHERE id = 0", "COMMIT");
+            assertThat(rows(reader, "ROLLBACK", "SELECT cents FROM accounts WHERE id = 0"))
+                    .isEqualTo("2");
+        }
+    }
+
+    @Test
+    void cancelEndsAWaitForAnotherMembersLock() throws Exception {
+        try (Connection holder = cluster.connect(1);
+                Connection waiter = cluster.connect(2);
+                Statement waiting = waiter.createStatement()) {
+            rows(holder, "BEGIN", "UPDATE accounts SET cents = 1");
+            Future<Boolean> write = elsewhere(() -> waiting.execute("DELETE FROM accounts"));
+            Sql.awaitWaiter(cluster.memberAt(2), holder);
+
+            waiting.cancel();
+
+            assertThatThrownBy(write::get).hasMessageContaining("cancelled while it waited");
+            assertThat(rows(holder, "COMMIT", "SELECT sum(cents) FROM accounts"))
+                    .isEqualTo("5");
+        }
+    }
+
     @Test
     void openTransactionSurvivesTheLeadersStop() throws SQLException {
         try (Connection db = cluster.connect(1)) {
@@ -143,14 +213,14 @@ final class ClusterTest {
 
     @Test
     void leaderAcceptsACommitOnlyOnTheLatestStateAndOnlyIfItReproducesIt() {
-        ServiceClient client = DriverService.SERVICE.of(cluster.memberAt(1));
+        ServiceClient client = SqlService.SERVICE.of(cluster.memberAt(1));
         Changes changes = new Changes(false, new SqlCode("3.0.0", false));
         changes.add(new Write("DELETE FROM accounts", List.of(), 0, null, Inputs.forReplay(), 99, null));
         long head = 2 + ACCOUNTS;
 
-        assertThat(client.submit(new DriverService.Commit("other", head - 1, 0, changes.toBytes())))
+        assertThat(client.submit(new DriverService.Commit("other", head - 1, 0, changes.toBytes(), 0)))
                 .isFalse();
-        assertThatThrownBy(() -> client.submit(new DriverService.Commit("other", head, 0, changes.toBytes())))
+        assertThatThrownBy(() -> client.submit(new DriverService.Commit("other", head, 0, changes.toBytes(), 0)))
                 .isInstanceOf(CommandRejectedException.class)
                 .hasMessageContaining("changes 5 rows instead of 99");
     }

@@ -3,6 +3,7 @@ package dev.pando.jdbc;
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.service.ServiceClient;
 import dev.pando.testsupport.Sweep;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Interleaves the statements of transactions on three members, one at a time, and changes the leader. The lease is so
+ * Interleaves the statements of transactions on three members, one at a time, with declared commands, checkpoints and
+ * changes of the leader. The lease is so
  * short that each statement takes the lock from another transaction. A plain SQLite runs each committed transaction at
  * the moment of its commit, and must give the same results, which is strict serializability.
  */
@@ -52,6 +54,7 @@ final class InterleavingTest {
     private int commits;
     private int commitsAfterAnother;
     private int conflicts;
+    private int replacements;
 
     private record Seen(String sql, String result) {}
 
@@ -75,12 +78,22 @@ final class InterleavingTest {
             for (int step = 1; step <= STEPS; step++) {
                 Caller caller = callers.get(random.nextInt(callers.size()));
                 int commitsBefore = commits;
-                Sql.elsewhere(() -> caller.step(random)).get(); // a thread may not wait for its own transaction
+                if (random.nextInt(15) == 0) {
+                    submitCommand(cluster, random);
+                } else {
+                    Sql.elsewhere(() -> caller.step(random)).get(); // a thread may not wait for its own transaction
+                }
                 if (commits > commitsBefore) {
                     requireModelOnAll(cluster);
                 }
                 if (step % 100 == 0) {
                     cluster.memberAt(0).transferLeadership();
+                }
+                if (step % 100 == 50) {
+                    cluster.memberAt(0)
+                            .replaceState(
+                                    cluster.memberAt(random.nextInt(3)).self().id());
+                    replacements++;
                 }
             }
             requireModelOnAll(cluster);
@@ -90,6 +103,13 @@ final class InterleavingTest {
         }
         assertThat(commitsAfterAnother).isPositive();
         assertThat(conflicts).isPositive();
+    }
+
+    private void submitCommand(ThreeMembers cluster, SplittableRandom random) throws SQLException {
+        String sql = "UPDATE t SET v = (v + 1) % 12 WHERE id = " + random.nextInt(3) + " RETURNING v";
+        ServiceClient client = SqlService.SERVICE.of(cluster.memberAt(random.nextInt(3)));
+        assertThat(client.submit(new SqlService.Run(sql))).isEqualTo(rows(model, sql));
+        commits++;
     }
 
     private void requireModelOnAll(ThreeMembers cluster) throws SQLException {
@@ -119,6 +139,7 @@ final class InterleavingTest {
         private final List<Seen> seen = new ArrayList<>();
         private final Map<String, String> readsAtStart = new HashMap<>();
         private int commitsAtStart;
+        private int replacementsAtStart;
         private boolean hasWritten;
 
         Caller(Connection db) {
@@ -134,7 +155,9 @@ final class InterleavingTest {
                 }
             } catch (SQLException e) {
                 assertThat(e.getSQLState()).as("%s", e).isEqualTo("40001");
-                assertThat(commits).as("a conflict needs another commit").isGreaterThan(commitsAtStart);
+                assertThat(commits + replacements)
+                        .as("a conflict needs another commit or a checkpoint")
+                        .isGreaterThan(commitsAtStart + replacementsAtStart);
                 conflicts++;
                 db.rollback();
                 seen.clear();
@@ -162,6 +185,7 @@ final class InterleavingTest {
             db.setAutoCommit(false);
             hasWritten = false;
             commitsAtStart = commits;
+            replacementsAtStart = replacements;
             for (String read : READS) {
                 readsAtStart.put(read, rows(model, read));
             }

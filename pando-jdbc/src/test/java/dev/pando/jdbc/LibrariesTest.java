@@ -89,8 +89,10 @@ final class LibrariesTest {
                 Connection db = cluster.connect(0)) {
             assertThat(migrateAtOnce(cluster.urls, "db/first")).isEqualTo(1);
             assertThat(migrateAtOnce(cluster.urls, "db/first", "db/second")).isEqualTo(1);
+            assertThat(migrateAtOnce(cluster.urls, "db/first", "db/second", "db/rebuild"))
+                    .isEqualTo(1);
 
-            assertThat(rows(db, "SELECT cents FROM account")).isEqualTo("101 101");
+            assertThat(rows(db, "SELECT cents FROM account")).isEqualTo("202 202");
         }
     }
 

@@ -3,6 +3,9 @@ package dev.pando.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.service.tools.RemoteService;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -52,5 +55,15 @@ final class Sql {
         FutureTask<T> task = new FutureTask<>(call);
         new Thread(task).start();
         return task;
+    }
+
+    /** Returns once a member or a command waits for the lock. Keeps the holder's lease alive meanwhile. */
+    static void awaitWaiter(Member member, Connection holder) throws SQLException {
+        try (PandoClient client = PandoClient.connect(member.self().address())) {
+            RemoteService service = new RemoteService(client, "jdbc");
+            while (service.describe().writeLock().waiting() == 0) {
+                rows(holder, "SELECT 1");
+            }
+        }
     }
 }

@@ -20,7 +20,7 @@ final class ThreeMembers implements AutoCloseable {
             String role = i == 0 ? "found=true" : "join=" + memberAt(0).self().address();
             urls.add("jdbc:pando:" + dir.resolve("member" + i)
                     + "?listen=127.0.0.1:0&election-timeout=2s&busy_timeout=60000&lease=" + lease + "&" + role);
-            connect(i).close();
+            PandoDriver.start(urls.get(i), SqlService.options(urls.get(i)));
         }
     }
 

@@ -3,11 +3,13 @@ package dev.pando.micrometer;
 import dev.pando.Consistency;
 import dev.pando.Member;
 import dev.pando.RegisteredMachine;
+import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.Overview;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,8 @@ final class ServiceMeters {
     /** By the request's name. */
     private volatile Map<String, Overview.Request> counters = Map.of();
 
+    private volatile SharedStore.LockStatus lock = new SharedStore.LockStatus("", 0, 0);
+
     // Guarded by this.
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(0);
     private long refreshedNanos = System.nanoTime() - REFRESH_NANOS;
@@ -44,6 +48,9 @@ final class ServiceMeters {
     }
 
     private void register(MeterSet<Member> all) {
+        if (service.hasWriteLock()) {
+            registerLock(all);
+        }
         for (JsonService.Request request : service.requests()) {
             String name = request.name();
             MeterSet<Member> meters = all.tagged("machine", service.name())
@@ -63,6 +70,30 @@ final class ServiceMeters {
                     member -> read(member, name, Overview.Request::handlerRuns),
                     member -> read(member, name, Overview.Request::handlerMicros));
         }
+    }
+
+    private void registerLock(MeterSet<Member> meters) {
+        meters.timeGauge(
+                "pando.jdbc.lock.held",
+                TimeUnit.MILLISECONDS,
+                "For how long a member has had the JDBC driver's write lock; 0 while no member has it.",
+                member -> readLock(member).heldMs());
+        meters.gauge(
+                "pando.jdbc.lock.holder",
+                /* unit= */ null,
+                "1 if this member has that lock.",
+                member ->
+                        readLock(member).holder().equals(member.self().address().toString()) ? 1 : 0);
+        meters.gauge(
+                "pando.jdbc.lock.waiting",
+                /* unit= */ null,
+                "Members, and callers of declared commands, that wait for that lock.",
+                member -> readLock(member).waiting());
+    }
+
+    private SharedStore.LockStatus readLock(Member member) {
+        refreshIfDue(member);
+        return lock;
     }
 
     private void countErrors(
@@ -99,6 +130,7 @@ final class ServiceMeters {
     }
 
     private void store(Overview overview) {
+        lock = Objects.requireNonNullElse(overview.writeLock(), lock);
         counters = overview.requests().stream().collect(Collectors.toMap(Overview.Request::name, Function.identity()));
     }
 }

@@ -8,6 +8,8 @@ import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.jdbc.PandoDataSource;
+import dev.pando.jdbc.PandoDriver;
 import dev.pando.testsupport.RealClock;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -299,6 +301,10 @@ final class PandoMetricsTest {
                 new PandoMetrics(member).bindTo(registry);
                 registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
             }
+        }
+        try (PandoDataSource source = new PandoDataSource("jdbc:pando:" + dir.resolve("jdbc"))) {
+            new PandoMetrics(PandoDriver.start(source.getUrl(), Raft.options())).bindTo(registry);
+            registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
         }
         List<String> documented = Files.readString(Path.of("..", "docs", "reference", "metrics.md"))
                 .lines()

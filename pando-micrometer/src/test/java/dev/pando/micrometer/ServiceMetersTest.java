@@ -7,6 +7,8 @@ import dev.pando.CommandRejectedException;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.jdbc.PandoDataSource;
+import dev.pando.jdbc.PandoDriver;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
@@ -15,9 +17,13 @@ import dev.pando.service.Table;
 import dev.pando.service.Tables;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-clock")
 @Tag("extended")
@@ -76,6 +82,23 @@ final class ServiceMetersTest {
                             "pando_service_errors_total{kind=command,machine=sums,outcome=failed,request=divide} 1",
                             "pando_service_errors_total{kind=command,machine=sums,outcome=rejected,request=divide} 0",
                             "pando_service_handler_seconds_count{kind=command,machine=sums,request=divide} 3");
+        }
+    }
+
+    @Test
+    void writeLockHasItsHolderAndItsTime(@TempDir Path dir) throws SQLException {
+        try (PandoDataSource source = new PandoDataSource("jdbc:pando:" + dir);
+                Member member = PandoDriver.start(source.getUrl(), Raft.options());
+                Connection db = source.getConnection()) {
+            db.setAutoCommit(false);
+            db.createStatement().execute("CREATE TABLE notes (text)");
+            PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+            new PandoMetrics(member).bindTo(registry);
+
+            assertThat(registry.get("pando.jdbc.lock.holder").gauge().value()).isEqualTo(1);
+            assertThat(registry.get("pando.jdbc.lock.held").timeGauge().value()).isPositive();
+            assertThat(registry.get("pando.jdbc.lock.waiting").gauge().value()).isZero();
         }
     }
 }

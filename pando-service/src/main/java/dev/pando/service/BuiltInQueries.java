@@ -9,12 +9,14 @@ import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.RowPage;
+import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.KeyLookup;
 import dev.pando.service.tools.Overview;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
@@ -37,8 +39,8 @@ final class BuiltInQueries {
         this.stats = stats;
     }
 
-    /** @param store null if the service's data cannot be browsed */
-    ConcurrentQueryable.Read<EncodedOutcome> begin(BuiltIn query, @Nullable Browsable store) {
+    /** @param store where the service keeps its data */
+    ConcurrentQueryable.Read<EncodedOutcome> begin(BuiltIn query, Object store) {
         ConcurrentQueryable.Read<JsonNode> read = beginOrReject(query, store);
         return new ConcurrentQueryable.Read<>() {
             @Override
@@ -68,13 +70,15 @@ final class BuiltInQueries {
         }
     }
 
-    private ConcurrentQueryable.Read<JsonNode> beginOrReject(BuiltIn query, @Nullable Browsable store) {
+    private ConcurrentQueryable.Read<JsonNode> beginOrReject(BuiltIn query, Object store) {
         return switch (query.name()) {
             case BuiltIn.DESCRIBE -> () -> ExactJson.treeOf(describe(store));
             case BuiltIn.PREPARE ->
                 () -> ExactJson.treeOf(prepare(ExactJson.convert(query.arguments(), BuiltIn.Unprepared.class)));
             case BuiltIn.FIND_KEY -> beginLookup(ExactJson.convert(query.arguments(), KeyLookup.class));
-            case BuiltIn.BROWSE -> store == null ? rejection(notBrowsable()) : beginBrowse(query, store);
+            case BuiltIn.BROWSE ->
+                store instanceof Browsable browsable ? beginBrowse(query, browsable) : rejection(notBrowsable());
+            case BuiltIn.AWAIT_TURN -> ExactJson::object;
             default -> rejection("This member's release of Pando does not know the built-in query. Upgrade it.");
         };
     }
@@ -95,13 +99,14 @@ final class BuiltInQueries {
         return "The data of " + service + " is neither in tables nor in SQLite, so only its own queries can read it.";
     }
 
-    private Overview describe(@Nullable Browsable store) {
+    private Overview describe(Object store) {
         String data = "none";
-        if (store != null) {
-            data = store.hasSql() ? "sql" : "tables";
+        if (store instanceof Browsable browsable) {
+            data = browsable.hasSql() ? "sql" : "tables";
         }
+        List<Overview.Request> requests = stats.stream().map(RequestStats::read).toList();
         return new Overview(
-                service.name(), data, stats.stream().map(RequestStats::read).toList());
+                service.name(), data, requests, store instanceof SharedStore shared ? shared.lockStatus() : null);
     }
 
     private BuiltIn.Prepared prepare(BuiltIn.Unprepared request) {

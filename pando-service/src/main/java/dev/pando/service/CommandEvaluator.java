@@ -12,7 +12,10 @@ import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.Frame;
+import dev.pando.service.tools.LockedOut;
+import dev.pando.service.values.MeteredOutput;
 import java.nio.BufferUnderflowException;
 import java.util.Objects;
 import java.util.function.Function;
@@ -65,6 +68,11 @@ final class CommandEvaluator<W> {
                     + " of "
                     + service + ", but version " + batch.version + " is active, so it was not run. The status names"
                     + " any member that is not upgraded, and any migration that has failed.");
+        }
+        long waitMs = request.type.isOfStore() ? 0 : batch.requestTurn(store, session);
+        if (waitMs > 0) {
+            run.setOutcome(LockedOut.encode(waitMs));
+            return run.toEffect(Effect.LOCK, null, NO_CHANGES);
         }
         return key == null ? handle(batch, run, request) : handleWithNewKey(batch, run, request, key);
     }
@@ -140,7 +148,17 @@ final class CommandEvaluator<W> {
         return run.toEffect(request.type.name(), request.key, changes);
     }
 
+    private byte[] changesOfOwn(SharedStore shared, HandlerRun run, Request request) {
+        SharedStore.Evaluated evaluated = shared.evaluateOwn(run, request.command, run.timeMs());
+        Outcome result = new Outcome.Result(request.type.name(), evaluated.result(), null);
+        run.setOutcome(OutcomeJson.encode(service.declarations(), result, MeteredOutput.UNLIMITED));
+        return evaluated.changes();
+    }
+
     private byte[] changesOf(HandlerRun run, Request request) throws Exception {
+        if (request.type.isOfStore() && store instanceof SharedStore shared) {
+            return changesOfOwn(shared, run, request);
+        }
         try {
             return store.evaluate(run, run.abandonable(state -> {
                 Object value = stats.apply(request.type)

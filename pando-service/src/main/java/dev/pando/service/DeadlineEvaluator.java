@@ -7,6 +7,7 @@ import dev.pando.service.Deadlines.Due;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.SharedStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,9 @@ final class DeadlineEvaluator<W, V> {
     private final long timeoutNanos;
 
     private final DeadlineShare share = new DeadlineShare();
+
+    /** How long a due deadline of this batch may have to wait for the write lock; 0 if none waits. */
+    private long lockWaitMs;
 
     private int runsInBatch;
     private long bytesInBatch;
@@ -88,6 +92,7 @@ final class DeadlineEvaluator<W, V> {
 
     void beginBatch(TransactionBatch batch) {
         stateChanged();
+        lockWaitMs = 0;
         runsInBatch = 0;
         bytesInBatch = 0;
         runTurn(batch);
@@ -110,6 +115,10 @@ final class DeadlineEvaluator<W, V> {
         while (share.mayRun() && runsInBatch < MAX_RUNS_PER_BATCH && bytesInBatch < MAX_BYTES_PER_BATCH) {
             long dueMs = findNext(deadlines, batch);
             if (dueMs > batch.leader.basis().timeMs() || (!isFirst && !hasMovedOn())) {
+                return;
+            }
+            lockWaitMs = batch.requestTurn(store, /* session= */ 0);
+            if (lockWaitMs > 0) {
                 return;
             }
             handleNext(deadlines, batch);
@@ -174,6 +183,9 @@ final class DeadlineEvaluator<W, V> {
         }
         share.commandEnds(batch.leader.nanoTime());
         long dueMs = findNext(deadlines, batch);
+        if (lockWaitMs > 0 && store instanceof SharedStore shared) { // the batch that frees the lock gets here too
+            return Math.max(dueMs, batch.leader.basis().timeMs() + (shared.isOpenToHandlers() ? 0 : lockWaitMs));
+        }
         // After slow deadlines, the callers of this batch get time to submit their next commands.
         long restMs = batch.leader.hasCommands() ? Math.min(share.debtMs(), MAX_REST_MS) : 0;
         long spentMs = restMs == 0 ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(batch.elapsedNanos()));

@@ -42,6 +42,11 @@ record DeclaredJson(Service service) implements JsonService {
     }
 
     @Override
+    public boolean hasWriteLock() {
+        return service.hasWriteLock();
+    }
+
+    @Override
     public DecodedSize decodedSizeOf(String request) {
         return service.declarations().named(request) instanceof RequestType type
                 ? type.body().decodedSize()
@@ -85,7 +90,7 @@ record DeclaredJson(Service service) implements JsonService {
                 KeyLookup lookup = KeyLookup.ofJson(name, json, key);
                 return lookup == null ? CompletableFuture.failedFuture(rejection) : retries.find(lookup, rejection);
             }
-            return retries.recover(command, machine.submitAsync(command));
+            return retries.recover(command, new LockWaits(service, machine, queries).submitInAnyOrder(command));
         }
 
         private Command<?> commandOf(String name, byte[] json, @Nullable String key) {

@@ -49,6 +49,18 @@ final class Futures {
         return result;
     }
 
+    /** Like {@link #convert}, for a conversion that makes another call. */
+    static <T, R> CompletableFuture<R> compose(CompletableFuture<T> call, Function<T, CompletableFuture<R>> nextCall) {
+        CompletableFuture<R> result = newResultOf(call);
+        onEnd(result, () -> cancelIfPending(call));
+        onValue(call, result, value -> {
+            CompletableFuture<R> next = nextCall.apply(value);
+            onValue(next, result, result::complete);
+            onEnd(result, () -> cancelIfPending(next));
+        });
+        return result;
+    }
+
     /** A timeout that the caller sets on a command's result must reach the leader. */
     private static <R extends @Nullable Object> CompletableFuture<R> newResultOf(CompletableFuture<?> call) {
         return call instanceof TimedCall.Source command ? command.newResult() : call.newIncompleteFuture();

@@ -249,7 +249,10 @@ public final class Handlers<W, V> {
      * @throws IllegalStateException if a declared command or query has no handler
      */
     public RaftOptions register(RaftOptions options) {
+        boolean isShared = placement instanceof TransactionalPlacement<W, V> current
+                && current.provider().isShared();
         List<String> missing = service.declarations().requests().stream()
+                .filter(request -> !(isShared && request.isOfStore()))
                 .filter(request -> !commands.containsKey(request.type()) && !queries.containsKey(request.type()))
                 .map(RequestType::toString)
                 .toList();

@@ -23,6 +23,7 @@ final class MachineClient implements ServiceClient {
     private final Service service;
     private final Machine<Command<?>, Outcome> machine;
     private final Queries<Query<?>, EncodedOutcome> queries;
+    private final LockWaits commands;
     private final KeyedRetries retries;
     private final @Nullable RequestKeying key;
 
@@ -34,6 +35,7 @@ final class MachineClient implements ServiceClient {
         this.service = service;
         this.machine = machine;
         this.queries = machine.queries(service.queries());
+        this.commands = new LockWaits(service, machine, queries);
         this.retries = new KeyedRetries(service, queries);
         this.key = key;
     }
@@ -63,7 +65,7 @@ final class MachineClient implements ServiceClient {
     /** @param timeout null for the default */
     private Outcome outcomeOf(Command<?> prepared, @Nullable Duration timeout) {
         try {
-            return timeout == null ? machine.submit(prepared) : machine.submit(prepared, timeout);
+            return commands.submit(prepared, timeout);
         } catch (NotDoneException e) {
             return retries.recover(prepared, e, timeout);
         } catch (OutcomeUnknownException e) { // the handle warns against a retry, because it does not know of the key
@@ -82,7 +84,7 @@ final class MachineClient implements ServiceClient {
     }
 
     private CompletableFuture<Outcome> start(Command<?> prepared) {
-        return retries.recover(prepared, machine.submitAsync(prepared));
+        return retries.recover(prepared, commands.submitAsync(prepared));
     }
 
     private Command<?> prepare(Command<?> command) {

@@ -7,12 +7,13 @@ import dev.pando.Queryable;
 import dev.pando.StateMachine;
 import dev.pando.internal.limit.CallMemory;
 import dev.pando.service.keys.KeyTable;
-import dev.pando.service.store.Browsable;
+import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.BuiltIn;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,12 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
 
     /** @param store where the service keeps its data */
     final ConcurrentQueryable.Read<EncodedOutcome> beginBuiltIn(QueryCodec.OfTool tool, Object store) {
-        return builtIns.begin(tool.query(), store instanceof Browsable browsable ? browsable : null);
+        return builtIns.begin(tool.query(), store);
+    }
+
+    /** See {@link SharedStore#isOpenToHandlers}. */
+    boolean isOpenToHandlers() {
+        return true;
     }
 
     @Override
@@ -57,6 +63,9 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
     public final @Nullable EncodedOutcome read(Query<?> query) {
         if (query instanceof QueryCodec.OfTool tool && tool.query().name().equals(BuiltIn.BROWSE)) {
             return builtIns.rejectWait(); // a wait runs on the state machine thread, and would hold up commands
+        }
+        if (query instanceof QueryCodec.OfTool tool && tool.query().name().equals(BuiltIn.AWAIT_TURN)) {
+            return isOpenToHandlers() ? readNow(query) : null;
         }
         if (query instanceof QueryCodec.Changed changed) {
             EncodedOutcome outcome = readNow(changed.query());
@@ -71,10 +80,14 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
     /** Calls a query's handler, on any thread that may use the given state. */
     final EncodedOutcome run(Query<?> query, V state) throws Exception {
         RequestType type = service.declarations().request(query.getClass());
+        return run(type, () -> handlers.ofQuery(type).handle(state, query));
+    }
+
+    final EncodedOutcome run(RequestType type, Callable<?> handler) throws Exception {
         RequestStats counters = statsOf(type);
         Codec<Outcome> outcomes = service.type().results();
         try {
-            Outcome outcome = counters.time(() -> outcomeOf(type, query, state));
+            Outcome outcome = counters.time(() -> outcomeOf(type, handler));
             byte[] json = OutcomeJson.encode(service.declarations(), outcome, CallMemory.PROCESS);
             counters.ended(outcome);
             return new EncodedOutcome(json, outcomes);
@@ -84,9 +97,9 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
         }
     }
 
-    private Outcome outcomeOf(RequestType type, Query<?> query, V state) throws Exception {
+    private Outcome outcomeOf(RequestType type, Callable<?> handler) throws Exception {
         try {
-            return new Outcome.Result(type.name(), handlers.ofQuery(type).handle(state, query), null);
+            return new Outcome.Result(type.name(), handler.call(), null);
         } catch (RuntimeException e) {
             return service.declarations().failureOf(e).orElseThrow(() -> e);
         }

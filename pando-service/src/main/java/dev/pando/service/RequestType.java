@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.values.JsonType;
@@ -101,5 +102,10 @@ record RequestType(
     @Override
     public String toString() {
         return kind().label() + " '" + name + "' (" + type.getSimpleName() + ")";
+    }
+
+    /** Returns whether a {@link SharedStore} runs this request without a handler. */
+    boolean isOfStore() {
+        return SharedStore.Request.class.isAssignableFrom(type());
     }
 }

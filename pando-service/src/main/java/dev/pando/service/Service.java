@@ -59,6 +59,7 @@ public final class Service {
     private final OptionalInt statedVersion;
     private final MachineType<Command<?>, Outcome> type;
     private final QueryType<Query<?>, EncodedOutcome> queries;
+    private final boolean hasWriteLock;
 
     private Service(Declarations declarations, @Nullable KeyLimits statedKeyLimits, OptionalInt statedVersion) {
         Codec<Outcome> outcomes = OutcomeJson.codec(declarations);
@@ -69,6 +70,7 @@ public final class Service {
         this.type = new MachineType<>(
                 declarations.service(), new CommandCodec(this), outcomes, RemoteService.KIND, version);
         this.queries = new QueryType<>(new QueryCodec(this), EncodedOutcome.codec(outcomes));
+        this.hasWriteLock = declarations.requests().stream().anyMatch(RequestType::isOfStore);
     }
 
     /** Starts the declaration of a service. The name identifies its state machine in the cluster. */
@@ -176,8 +178,7 @@ public final class Service {
      * @since 0.6
      */
     public <W, V> Handlers<W, V> transactional(TransactionalStore<W, V> store) {
-        return new Handlers<>(
-                this, TransactionalPlacement.of(Objects.requireNonNull(store, "store"), declarations.mapper()));
+        return new Handlers<>(this, TransactionalPlacement.of(Objects.requireNonNull(store, "store"), this));
     }
 
     /**
@@ -261,6 +262,11 @@ public final class Service {
 
     Declarations declarations() {
         return declarations;
+    }
+
+    /** Returns whether this is the service of the JDBC driver, whose commands may have to wait for a transaction. */
+    boolean hasWriteLock() {
+        return hasWriteLock;
     }
 
     KeyLimits keyLimits() {

@@ -25,6 +25,7 @@ record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {
         return switch (request.kind()) {
             case TABLES -> names(request.limit());
             case ROWS -> rowsOf(request, rows);
+            case FILE -> throw Browse.noFile();
             case SQL ->
                 throw new IllegalArgumentException(
                         "The service keeps its data in tables, which run no SQL. List a table's rows instead.");

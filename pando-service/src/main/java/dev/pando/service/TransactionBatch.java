@@ -5,6 +5,8 @@ import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.EffectChain;
 import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.keys.UsedKey;
+import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.SharedStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -40,6 +42,18 @@ final class TransactionBatch {
 
     HandlerRun startRun(long timeoutNanos, long session) {
         return new HandlerRun(leader, timeoutNanos, version, session);
+    }
+
+    /** Requests a turn for a handler of a store, and returns {@link SharedStore.Admission#waitMs}. */
+    long requestTurn(EffectStore<?, ?> store, long session) {
+        if (!(store instanceof SharedStore shared)) {
+            return 0;
+        }
+        SharedStore.Admission admission = shared.admit(session, leader.basis().timeMs());
+        if (admission.changes().length > 0) {
+            leader.addEffect(link(Effect.ofLock(leader.dateMs(), admission.changes())));
+        }
+        return admission.waitMs();
     }
 
     /** Encodes the batch's next effect. */

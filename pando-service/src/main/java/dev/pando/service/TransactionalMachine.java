@@ -19,6 +19,7 @@ import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.SharedStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -276,6 +277,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
+    boolean isOpenToHandlers() {
+        return !(store instanceof SharedStore shared) || shared.isOpenToHandlers();
+    }
+
+    @Override
     public boolean holdsReads() {
         return store.holdsReads();
     }
@@ -285,7 +291,12 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         if (query instanceof QueryCodec.OfTool tool) {
             return beginBuiltIn(tool, store);
         }
-        RequestStats stats = statsOf(service.declarations().request(query.getClass()));
+        RequestType type = service.declarations().request(query.getClass());
+        if (type.isOfStore() && store instanceof SharedStore shared) {
+            Object result = shared.readOwn(query);
+            return () -> run(type, () -> result);
+        }
+        RequestStats stats = statsOf(type);
         return store.beginRead(state -> {
             AbandonableRun thread = AbandonableRun.current();
             thread.admit(stats.handler());

@@ -17,9 +17,10 @@ record TransactionalPlacement<W, V>(StoreProvider<W, V> provider, Duration timeo
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     @SuppressWarnings("unchecked") // a store's provider has the store's type arguments
-    static <W, V> TransactionalPlacement<W, V> of(TransactionalStore<W, V> store, ObjectMapper mapper) {
+    static <W, V> TransactionalPlacement<W, V> of(TransactionalStore<W, V> store, Service service) {
         StoreProvider<W, V> provider = (StoreProvider<W, V>) store.provider();
-        return new TransactionalPlacement<>(provider.withMapper(mapper), DEFAULT_TIMEOUT);
+        ObjectMapper mapper = service.declarations().mapper();
+        return new TransactionalPlacement<>(provider.withMapper(mapper).forService(service), DEFAULT_TIMEOUT);
     }
 
     boolean hasTable(Table<?, ?> table) {

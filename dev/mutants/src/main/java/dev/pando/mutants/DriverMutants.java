@@ -12,11 +12,32 @@ final class DriverMutants {
             Mutant.of(
                     "driver-commit-ignores-its-base",
                     "The leader does not ask for a new draft of a commit that was drafted on an earlier state.",
-                    JDBC.edit("internal/store/DriverService", "commit.base != decision.head", "false")),
+                    JDBC.edit("internal/store/Decisions", "commit.base() != head", "false")),
             Mutant.of(
                     "driver-commit-is-not-verified",
                     "The leader accepts changes that no member can apply.",
-                    JDBC.edit("internal/store/DriverStore", "verify(attempt, commit);", "")),
+                    JDBC.edit(
+                            "internal/store/Decisions",
+                            "writer.reserve().verify(attempt, commit.changes(), commit.dateMs());",
+                            "")),
+            Mutant.of(
+                    "driver-handlers-ignore-the-lock",
+                    "A declared command changes what an open transaction has read.",
+                    JDBC.edit(
+                            "internal/store/DriverStore",
+                            "return decisions().admit(session, timeMs);",
+                            "return new Admission(0, new byte[0]);")),
+            Mutant.of(
+                    "driver-handlers-changes-are-no-commit",
+                    "A draft does not notice a declared command.",
+                    JDBC.edit(
+                            "internal/store/DriverStore",
+                            "applyCommit(encoded, leaderDateMs);",
+                            "applyCommit(encoded, leaderDateMs); head--;")),
+            Mutant.of(
+                    "driver-releases-a-kept-lock",
+                    "Two instances run the same migration.",
+                    JDBC.edit("internal/connection/DriverBackend", "Boolean.parseBoolean(value)", "false")),
             Mutant.of(
                     "driver-draft-ignores-other-results",
                     "A transaction commits although its statements now have other results.",

@@ -51,12 +51,12 @@ public final class BackupFile {
         return saveFrom(client::backup);
     }
 
-    /** Writes a backup to a stream. */
-    public interface Source {
-        Backup backup(OutputStream out) throws IOException;
+    /** Writes a backup or an export to a stream, and describes it. */
+    public interface Source<T> {
+        T backup(OutputStream out) throws IOException;
     }
 
-    public Backup saveFrom(Source origin) {
+    public <T> T saveFrom(Source<T> origin) {
         try {
             return write(origin);
         } catch (IOException e) {
@@ -65,9 +65,9 @@ public final class BackupFile {
         }
     }
 
-    private Backup write(Source origin) throws IOException {
+    private <T> T write(Source<T> origin) throws IOException {
         Path part = file.resolveSibling(file.getFileName() + ".part");
-        Backup backup;
+        T backup;
         try {
             backup = downloadWithRetries(origin, part);
         } catch (IOException | RuntimeException e) {
@@ -88,7 +88,7 @@ public final class BackupFile {
         return backup;
     }
 
-    private Backup downloadWithRetries(Source origin, Path part) throws IOException {
+    private <T> T downloadWithRetries(Source<T> origin, Path part) throws IOException {
         for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
             try {
                 return download(origin, part);
@@ -101,7 +101,7 @@ public final class BackupFile {
         return download(origin, part);
     }
 
-    private Backup download(Source origin, Path part) throws IOException {
+    private <T> T download(Source<T> origin, Path part) throws IOException {
         try (FileChannel channel = FileChannel.open(
                         part,
                         StandardOpenOption.CREATE,
@@ -109,7 +109,7 @@ public final class BackupFile {
                         StandardOpenOption.WRITE);
                 Progress progress = Progress.of(environment, "backup", -1, " MB", 1_000_000);
                 OutputStream out = new BufferedOutputStream(streamTo(channel, progress), 1 << 16)) {
-            Backup backup = origin.backup(out);
+            T backup = origin.backup(out);
             out.flush();
             channel.force(true);
             return backup;

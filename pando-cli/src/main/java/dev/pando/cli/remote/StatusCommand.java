@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                     + " Each member has id, address, role, state, matchIndex, lag (entries behind the leader),"
                     + " percent (of the log replicated), lastContactMs, roundTripMicros and protocolLevel"
                     + " (highest supported). The status and each member also have access, with mode, hash, problem"
-                    + " and denials. Unknown values are null. See docs/operations/monitoring.md."
+                    + " and denials. With the JDBC driver, writeLock has holder, heldMs and waiting. Unknown values are null. See docs/operations/monitoring.md."
         })
 public final class StatusCommand extends RemoteCommand implements FollowingCommand {
     /** Moves the cursor to the top left. Overwriting each line instead of clearing the screen avoids flicker. */
@@ -82,7 +82,7 @@ public final class StatusCommand extends RemoteCommand implements FollowingComma
                             client.timeout(),
                             new FullDiskTimeout(spec, environment, stopping, client.timeout()),
                             environment.err());
-            print(status, null);
+            print(status, null, WriteLockReport.of(connected, status));
             while (interval != null && !environment.out().checkError()) {
                 boolean unused =
                         new CountDownLatch(1).await(TimeUnit.NANOSECONDS.convert(interval), TimeUnit.NANOSECONDS);
@@ -90,27 +90,31 @@ public final class StatusCommand extends RemoteCommand implements FollowingComma
                     environment.out().println();
                 }
                 Status next = connected.status();
-                print(next, next.self().equals(status.self()) ? status : null);
+                print(next, next.self().equals(status.self()) ? status : null, WriteLockReport.of(connected, next));
                 status = next;
             }
         }
     }
 
-    private void print(Status status, @Nullable Status before) {
+    private void print(Status status, @Nullable Status before, WriteLockReport lock) {
         if (json) {
-            environment.out().println(Json.line(StatusReport.json(status, client.group(), client.asFlags())));
+            environment
+                    .out()
+                    .println(Json.line(lock.addTo(StatusReport.json(status, client.group(), client.asFlags()))));
         } else if (interval != null && environment.outIsTerminal()) {
             environment.unescapedOut().print(HOME);
-            StatusReport.text(status, client.group(), client.asFlags(), before)
-                    .lines()
-                    .forEach(line -> {
-                        Colours.print(environment, line);
-                        environment.unescapedOut().println(REST_OF_LINE);
-                    });
+            text(status, before, lock).lines().forEach(line -> {
+                Colours.print(environment, line);
+                environment.unescapedOut().println(REST_OF_LINE);
+            });
             environment.unescapedOut().print(REST_OF_SCREEN);
         } else {
-            Colours.print(environment, StatusReport.text(status, client.group(), client.asFlags(), before));
+            Colours.print(environment, text(status, before, lock));
         }
         environment.out().flush();
+    }
+
+    private String text(Status status, @Nullable Status before, WriteLockReport lock) {
+        return StatusReport.text(status, client.group(), client.asFlags(), before) + lock.text();
     }
 }

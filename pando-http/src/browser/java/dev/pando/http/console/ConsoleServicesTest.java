@@ -9,13 +9,19 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.http.Bank;
 import dev.pando.http.HttpServer;
+import dev.pando.jdbc.PandoDataSource;
+import dev.pando.jdbc.PandoDriver;
 import dev.pando.service.Service;
 import dev.pando.sqlite.Sqlite;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the console's views of a service in Chromium. */
 @Tag("browser")
@@ -88,6 +94,25 @@ final class ConsoleServicesTest {
             assertThat(page.locator("#data [role=status]")).hasClass("trouble");
             runSql("SELECT text AS '<i>' FROM notes");
             assertCells("#data th, #data td", "<i>", "<b>hi</b>");
+            page.context().close();
+        }
+    }
+
+    @Test
+    void writeLockShowsItsHolder(@TempDir Path dir) throws SQLException {
+        try (PandoDataSource source = new PandoDataSource("jdbc:pando:" + dir + "?lease=10m");
+                Member member = PandoDriver.start(source.getUrl(), Raft.options());
+                HttpServer server = HttpServer.start(member, ":0", PandoDriver.service());
+                Connection db = source.getConnection()) {
+            db.setAutoCommit(false);
+            db.createStatement().execute("CREATE TABLE notes (text)");
+            page.navigate(server.uri().toString());
+            assertThat(page.locator("#service .write-lock"))
+                    .containsText(member.self().address() + " has held the write lock for");
+
+            db.commit();
+
+            assertThat(page.locator("#service .write-lock")).hasText("No transaction holds the write lock.");
             page.context().close();
         }
     }

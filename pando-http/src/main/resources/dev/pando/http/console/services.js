@@ -4,7 +4,7 @@ import { serviceList } from "./api.js";
 import { DataBrowser } from "./data.js";
 import { inWords } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
-import { UNKNOWN, count, micros } from "./format.js";
+import { UNKNOWN, count, micros, span } from "./format.js";
 import { printable } from "./payload.js";
 import { pick } from "./picker.js";
 
@@ -61,6 +61,9 @@ export class Services {
       return;
     }
     say(note, "Counted since this member loaded the service: all commands, and the queries that it has served.");
+    const lock = this.#section.querySelector(".write-lock");
+    set(lock, "hidden", !service.writeLock);
+    say(lock, service.writeLock ? describeLock(service.writeLock) : "");
     const headings = [...this.#section.querySelectorAll("thead th")];
     keep(
       this.#section.querySelector("tbody"),
@@ -78,6 +81,14 @@ export class Services {
     );
     this.#data.offer(service.browsable ? service : null);
   }
+}
+
+function describeLock({ holder, heldMs, waiting }) {
+  if (!holder) {
+    return "No transaction holds the write lock.";
+  }
+  const others = waiting ? ` Waiting for it: ${count(waiting)}.` : "";
+  return `${printable(holder)} has held the write lock for ${span(heldMs)}.${others}`;
 }
 
 function createCell(heading, i) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one run of a handler or a migration has done. {@code docs/internals/transactions.md} has the encoding.
  *
- * @param name the command's declared name, {@link #MIGRATION} or {@link #DEADLINE}
+ * @param name the command's declared name, {@link #MIGRATION}, {@link #DEADLINE} or {@link #LOCK}
  * @param key the request key that the effect uses up
  * @param outcome JSON if the handler has {@link Ending#RETURNED}, and otherwise a message in UTF-8
  * @param changes in the store's format; empty if there are none
@@ -31,6 +31,9 @@ public record Effect(
     public static final String MIGRATION = "@migration";
     public static final String DEADLINE = "@deadline";
 
+    /** A change of the write lock for a handler, or the outcome of a command that must wait for that lock. */
+    public static final String LOCK = "@lock";
+
     static final byte[] NOTHING = {};
 
     /** An effect's size is at most this, plus that of its outcome, wakes and changes. */
@@ -44,6 +47,11 @@ public record Effect(
         REJECTED,
         /** With an undeclared error, or at a limit. */
         FAILED
+    }
+
+    /** Returns an effect that has no caller, and changes only the write lock. */
+    public static Effect ofLock(long dateMs, byte[] changes) {
+        return new Effect(LOCK, dateMs, null, Ending.RETURNED, NOTHING, List.of(), changes);
     }
 
     public boolean changesNothing() {

@@ -21,7 +21,9 @@ public record Browse(Kind kind, String text, List<String> prefix, String after, 
         /** The names of the tables. */
         TABLES,
         ROWS,
-        SQL
+        SQL,
+        /** A plain SQLite file with the JDBC driver's database. Each page has one chunk of it, in Base64. */
+        FILE
     }
 
     public Browse {
@@ -37,6 +39,14 @@ public record Browse(Kind kind, String text, List<String> prefix, String after, 
 
     public static Browse sql(String statement, int limit) {
         return new Browse(Kind.SQL, statement, List.of(), "", limit);
+    }
+
+    public static Browse file(String after) {
+        return new Browse(Kind.FILE, "", List.of(), after, 1);
+    }
+
+    public static IllegalArgumentException noFile() {
+        return new IllegalArgumentException("Only the JDBC driver's database can be exported. Take a backup instead.");
     }
 
     public IllegalArgumentException invalidPosition() {

@@ -63,6 +63,11 @@ public final class RowPage {
         }
     }
 
+    /** Adds a text to the last row. The caller bounds its size. */
+    public void addWholeText(String text) {
+        addCell(NODES.textNode(text));
+    }
+
     /** Adds a value to the last row. Its size must be within {@link #MAX_CELL_LENGTH}. */
     public void addCell(JsonNode value) {
         length += value.toString().length();

@@ -25,6 +25,9 @@ public record BuiltIn(String name, JsonNode arguments) {
     /** Runs a {@link KeyLookup}. It needs the role of the command. */
     public static final String FIND_KEY = "find-key";
 
+    /** As a waiting query, ends once no transaction of the JDBC driver keeps the service's handlers from running. */
+    public static final String AWAIT_TURN = "await-turn";
+
     private static final String INVALID = "invalid";
     private static final String FIELD = "field";
 
@@ -38,6 +41,10 @@ public record BuiltIn(String name, JsonNode arguments) {
 
     public static BuiltIn describe() {
         return new BuiltIn(DESCRIBE, ExactJson.object());
+    }
+
+    public static BuiltIn awaitTurn() {
+        return new BuiltIn(AWAIT_TURN, ExactJson.object());
     }
 
     public static BuiltIn prepare(Unprepared request) {

@@ -53,7 +53,7 @@ public final class EntryJson {
 
     private static void addOutcome(ObjectNode node, Effect effect) {
         if (effect.outcome().length == 0) {
-            return; // a migration or a deadline has no result
+            return; // the effect has no caller
         }
         Reply reply = Reply.of(effect.name(), effect.outcome());
         if (reply.error() == null) {

@@ -48,6 +48,9 @@ public interface JsonService {
     /** Returns the commands and queries in the order of their declaration. */
     List<Request> requests();
 
+    /** Returns whether the {@link Overview} has a write lock. */
+    boolean hasWriteLock();
+
     /** Returns how much heap the JSON of a command or query takes once it is decoded. The name may be unknown. */
     DecodedSize decodedSizeOf(String request);
 

@@ -1,15 +1,23 @@
 package dev.pando.service.tools;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.pando.service.store.SharedStore;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one member knows of a service: its declarations, and how they were used since the member loaded its state.
  *
  * @param data what an administrator can look at: {@code tables}, {@code sql} or {@code none}
+ * @param writeLock null except for the service of the JDBC driver
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record Overview(String name, String data, List<Request> requests) {
+public record Overview(
+        String name,
+        String data,
+        List<Request> requests,
+        @JsonInclude(JsonInclude.Include.NON_NULL) SharedStore.@Nullable LockStatus writeLock) {
     /**
      * A command or a query. A member counts all commands that it applies, but only the queries that it has served.
      *

@@ -13,6 +13,7 @@ import dev.pando.Queries;
 import dev.pando.QueryType;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.store.Browse;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a service from a process that lacks its classes. The members check and encode the JSON. Thread-safe. */
@@ -37,6 +38,11 @@ public final class RemoteService {
         return ExactJson.convert(run(BuiltIn.describe(), Consistency.LOCAL), Overview.class);
     }
 
+    public Overview describe(Duration timeout) {
+        byte[] outcome = queries.read(Frame.encode(BuiltIn.describe()), Consistency.LOCAL, timeout);
+        return ExactJson.convert(BuiltIn.decodeResult(outcome), Overview.class);
+    }
+
     /** @throws IllegalArgumentException if the service has no such request, or the JSON or the key does not fit it */
     public BuiltIn.Prepared prepare(BuiltIn.Unprepared request) {
         return ExactJson.convert(run(BuiltIn.prepare(request), Consistency.LOCAL), BuiltIn.Prepared.class);
@@ -51,7 +57,11 @@ public final class RemoteService {
 
     private byte[] submit(byte[] frame) {
         try {
-            return commands.submit(frame);
+            return LockedOut.untilRun(
+                    /* timeout= */ null,
+                    left -> left == null ? commands.submit(frame) : commands.submit(frame, left),
+                    LockedOut::waitIn,
+                    wait -> queries.await(Frame.encode(BuiltIn.awaitTurn()), wait));
         } catch (NotDoneException rejection) {
             return firstOutcome(KeyLookup.isNeededAfter(rejection) ? KeyLookup.ofFrame(frame) : null, rejection);
         }

@@ -5,10 +5,13 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.http.HttpOptions;
 import dev.pando.http.HttpServer;
+import dev.pando.jdbc.PandoDriver;
 import dev.pando.service.Handlers;
 import dev.pando.service.Service;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +46,14 @@ class HttpConfiguration {
             RaftOptions memberOptions,
             ObjectProvider<Handlers<?, ?>> handlers,
             ApplicationContext context) {
-        Service[] services = handlers.orderedStream().map(Handlers::service).toArray(Service[]::new);
-        HttpOptions options = withTokens(HttpServer.options().services(services), properties);
+        List<Service> services =
+                new ArrayList<>(handlers.orderedStream().map(Handlers::service).toList());
+        if (DataSourceOrder.driverUrl(context.getEnvironment()) != null
+                && services.stream().noneMatch(service -> service.name()
+                        .equals(PandoDriver.service().name()))) {
+            services.add(PandoDriver.service());
+        }
+        HttpOptions options = withTokens(HttpServer.options().services(services.toArray(Service[]::new)), properties);
         TlsOptions tls = memberOptions.tls();
         if (tls != null) {
             options = options.tls(tls);

@@ -31,10 +31,18 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
     /** Whether {@code pando.listen} is set. A peer listens on its own port otherwise, not on the default. */
     private final boolean isListenSet;
 
+    /** Null unless the application uses the JDBC driver. */
+    private final @Nullable SharedDriver driver;
+
     private @Nullable Member member;
 
     MemberFactory(
-            PandoProperties properties, RaftOptions options, ApplicationEventPublisher events, boolean isListenSet) {
+            PandoProperties properties,
+            RaftOptions options,
+            ApplicationEventPublisher events,
+            boolean isListenSet,
+            @Nullable String driverUrl) {
+        this.driver = driverUrl == null ? null : new SharedDriver(driverUrl);
         this.isListenSet = isListenSet;
         this.properties = properties;
         this.options = properties.leaveOnStop() ? options.leaveOnClose() : options;
@@ -84,6 +92,9 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
      * data, so an unmounted disk cannot create a new cluster.
      */
     private Member start() {
+        if (driver != null) {
+            return driver.start(options, properties, isListenSet);
+        }
         RaftOptions own = ConfiguredOptions.withWitness(options, properties);
         if (!own.peers().isEmpty()) {
             return isListenSet ? own.run(properties.listen()) : own.run();
@@ -111,6 +122,9 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
         Member running = member;
         if (running != null) {
             running.close();
+        }
+        if (running != null && driver != null) {
+            driver.stop();
         }
     }
 }

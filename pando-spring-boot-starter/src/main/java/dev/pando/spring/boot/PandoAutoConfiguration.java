@@ -58,6 +58,11 @@ public class PandoAutoConfiguration {
                 ConfiguredOptions.withAccess(options, properties.accessFile(), authorizer.getIfAvailable());
         boolean isListenSet =
                 Binder.get(environment).bind("pando.listen", String.class).isBound();
-        return new MemberFactory(properties, guarded, events, isListenSet);
+        return new MemberFactory(properties, guarded, events, isListenSet, DataSourceOrder.driverUrl(environment));
+    }
+
+    @Bean
+    static DataSourceOrder pandoDataSourceOrder(Environment environment) {
+        return new DataSourceOrder(environment);
     }
 }

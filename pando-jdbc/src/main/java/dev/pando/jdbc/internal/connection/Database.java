@@ -29,6 +29,12 @@ import java.util.function.Supplier;
 
 /** What the connections of one member share. Thread-safe. */
 public final class Database {
+    /**
+     * The client info with which a connection keeps the write lock between its transactions. Such a connection waits for
+     * other holders without a timeout.
+     */
+    public static final String KEEP_LOCK = "pando.keep-lock";
+
     private static final int MAX_IDLE_SQL_CHARS = 16 << 10;
 
     /** The most that a command and its effect add to a transaction's changes. */
@@ -53,11 +59,10 @@ public final class Database {
         this.member = member;
         this.stores = stores;
         this.options = options;
-        this.client = DriverService.SERVICE.of(member);
+        this.client = stores.get().service.of(member);
         this.maxChangeBytes = (maxEntryBytes - OVERHEAD_BYTES) / 4 * 3;
         String run = Long.toHexString(new SecureRandom().nextLong());
-        this.lock = new LockQueue(client, member.self().address() + " " + run, lease, () -> store().lock()
-                .holder());
+        this.lock = new LockQueue(client, member.self().address() + " " + run, lease, () -> store().lock());
     }
 
     DriverStore store() {

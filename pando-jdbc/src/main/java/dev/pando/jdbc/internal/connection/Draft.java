@@ -64,7 +64,7 @@ final class Draft implements Drafter {
     }
 
     private boolean isStoreClosed() {
-        return store != null && store.isClosed();
+        return store != null && store.writer.isClosed();
     }
 
     void defer(Consumer<Backend> action) {
@@ -95,8 +95,8 @@ final class Draft implements Drafter {
     }
 
     /** Returns the command that commits the transaction. Its changes are empty if all writes were undone. */
-    DriverService.Commit finish(String owner) throws SQLException {
-        return onWriter(current -> new DriverService.Commit(owner, base, attempt.dateMs(), current.finish()));
+    DriverService.Commit finish(String owner, long keepMs) throws SQLException {
+        return onWriter(current -> new DriverService.Commit(owner, base, attempt.dateMs(), current.finish(), keepMs));
     }
 
     Duration workTime() {
@@ -120,7 +120,7 @@ final class Draft implements Drafter {
 
     private <T> Optional<T> tryOn(DriverStore current, Work<T> work) throws SQLException {
         try {
-            return current.lendTo(this, (writer, hasDraft) -> {
+            return current.writer.lendTo(this, (writer, hasDraft) -> {
                 attempt.startStatement();
                 Recording restored = hasDraft ? Objects.requireNonNull(recording) : restore(current, writer);
                 for (Step<?> step : pending) {
@@ -131,7 +131,7 @@ final class Draft implements Drafter {
             });
         } catch (RuntimeException e) {
             recording = null;
-            if (current.isClosed()) {
+            if (current.writer.isClosed()) {
                 return Optional.empty();
             }
             throw Objects.requireNonNullElse(attempt.exceeded(), Errors.unavailable(e));
@@ -173,8 +173,8 @@ final class Draft implements Drafter {
     }
 
     void discard() {
-        if (store != null && !store.isClosed()) {
-            store.discard(this);
+        if (store != null && !store.writer.isClosed()) {
+            store.writer.discard(this);
         }
     }
 }

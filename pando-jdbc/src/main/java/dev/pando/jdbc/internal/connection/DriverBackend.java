@@ -6,6 +6,7 @@ import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
+import dev.pando.sqlite.internal.transactional.HandlerScope;
 import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
@@ -45,6 +46,12 @@ final class DriverBackend implements Backend {
     /** Null until a statement needs it, and always in auto-commit mode. */
     private @Nullable Transaction transaction;
 
+    /** The transaction of the latest statement, which another thread may cancel. */
+    private volatile @Nullable Transaction running;
+
+    /** The claim of all transactions while {@link Database#KEEP_LOCK} is set; otherwise null. */
+    private LockQueue.@Nullable Claim kept;
+
     private volatile boolean isCancelled;
 
     DriverBackend(Database database, ConnectionOptions options, Runnable onClose) {
@@ -61,7 +68,9 @@ final class DriverBackend implements Backend {
 
     private Transaction newTransaction() {
         Recording.State start = new Recording.State(hasForeignKeys, settings, lastRowId, changedRows);
-        return new Transaction(database, options, start, () -> isCancelled);
+        Transaction created = new Transaction(database, options, start, () -> isCancelled, kept);
+        running = created;
+        return created;
     }
 
     private Transaction openTransaction() {
@@ -73,6 +82,12 @@ final class DriverBackend implements Backend {
 
     /** Runs work in the open transaction, or else in one of its own. */
     private <T extends @Nullable Object> T run(Work<T> work) throws SQLException {
+        if (HandlerScope.isInHandler()) {
+            throw new SQLException(
+                    "A handler cannot use a connection of the driver, which would wait for that handler. Use the"
+                            + " connection that the handler receives, or Sqlite.dataSource().",
+                    "55006");
+        }
         isCancelled = false;
         if (isInTransaction) {
             Transaction current = openTransaction();
@@ -88,6 +103,7 @@ final class DriverBackend implements Backend {
             return result;
         } finally {
             alone.end();
+            running = null;
         }
     }
 
@@ -237,6 +253,7 @@ final class DriverBackend implements Backend {
     public void transactionEnded() {
         Transaction ended = transaction;
         transaction = null;
+        running = null;
         isInTransaction = false;
         if (ended != null) {
             ended.end();
@@ -262,6 +279,20 @@ final class DriverBackend implements Backend {
     }
 
     @Override
+    public void setClientInfo(String name, @Nullable String value) {
+        if (name.equals(Database.KEEP_LOCK)) {
+            releaseKept();
+            kept = Boolean.parseBoolean(value) ? database.lock.new Claim() : null;
+        }
+    }
+
+    private void releaseKept() {
+        if (kept != null) {
+            kept.release();
+        }
+    }
+
+    @Override
     public boolean isValid() {
         return database.canServe();
     }
@@ -269,10 +300,15 @@ final class DriverBackend implements Backend {
     @Override
     public void cancel() {
         isCancelled = true;
+        Transaction current = running;
+        if (current != null) {
+            current.cancelWait();
+        }
     }
 
     @Override
     public void close() {
+        releaseKept();
         onClose.run();
     }
 

@@ -56,6 +56,10 @@ final class Errors {
         return new SQLTransactionRollbackException(message, "40001", Codes.SQLITE_BUSY);
     }
 
+    static boolean isConflict(SQLException error) {
+        return "40001".equals(error.getSQLState());
+    }
+
     /** Returns the error for a failure of the member or the cluster, in a call that commits nothing. */
     static SQLException unavailable(RuntimeException cause) {
         if (cause instanceof CommandRejectedException) {

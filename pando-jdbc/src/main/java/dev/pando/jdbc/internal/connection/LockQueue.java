@@ -2,15 +2,20 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.RaftException;
 import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.jdbc.internal.store.WriteLock;
 import dev.pando.service.ServiceClient;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,10 +34,10 @@ final class LockQueue {
     final String owner;
 
     private final ServiceClient client;
-    private final Duration lease;
+    final Duration lease;
 
-    /** Returns the holder as far as this member has applied the log. */
-    private final Supplier<String> appliedHolder;
+    /** Returns the lock as far as this member has applied the log. */
+    private final Supplier<WriteLock> applied;
 
     private final ReentrantLock mutex = new ReentrantLock();
 
@@ -42,11 +47,11 @@ final class LockQueue {
     /** The transaction whose turn it is; null if there is none. Changed under the mutex. */
     private volatile @Nullable Claim current;
 
-    LockQueue(ServiceClient client, String owner, Duration lease, Supplier<String> appliedHolder) {
+    LockQueue(ServiceClient client, String owner, Duration lease, Supplier<WriteLock> applied) {
         this.client = client;
         this.owner = owner;
         this.lease = lease;
-        this.appliedHolder = appliedHolder;
+        this.applied = applied;
     }
 
     /** One transaction's claim to the lock. One thread uses it at a time. */
@@ -65,16 +70,37 @@ final class LockQueue {
 
         private long renewedNanos;
 
-        /** Returns once the transaction has the lock. The local store then has all commits before the grant. */
-        void hold(Duration timeout) throws SQLException {
+        /** Completes if the application cancels the statement that waits for the lock. */
+        private volatile CompletableFuture<Boolean> cancellation = new CompletableFuture<>();
+
+        /**
+         * Returns once the transaction has the lock. The local store then has all commits before the grant.
+         *
+         * @param outwaitsOthers whether the timeout applies only to the cluster's responses, and not to other holders
+         */
+        void hold(Duration timeout, boolean outwaitsOthers) throws SQLException {
+            while (true) {
+                try {
+                    hold(timeout);
+                    return;
+                } catch (SQLTransactionRollbackException e) {
+                    if (!outwaitsOthers || !Errors.isConflict(e)) {
+                        throw e;
+                    }
+                }
+            }
+        }
+
+        private void hold(Duration timeout) throws SQLException {
             thread = Thread.currentThread();
+            cancellation = new CompletableFuture<>();
             long endNanos = System.nanoTime() + timeout.toNanos();
             try {
                 if (!equals(current)) {
                     isGranted = false;
                     awaitTurn(this, endNanos);
                 }
-                if (!isGranted || !appliedHolder.get().equals(owner)) {
+                if (!isGranted || !applied.get().holder().equals(owner)) {
                     call(() -> acquire(endNanos));
                 }
                 touch();
@@ -87,6 +113,7 @@ final class LockQueue {
         private boolean acquire(long endNanos) throws SQLException {
             try {
                 while (!isGrantedWithinLease(endNanos)) {
+                    requireNotCancelled();
                     requireTime(endNanos);
                 }
             } catch (RaftException e) {
@@ -97,7 +124,7 @@ final class LockQueue {
         }
 
         /** A later request removes the holder if its lease has expired by then. */
-        private boolean isGrantedWithinLease(long endNanos) {
+        private boolean isGrantedWithinLease(long endNanos) throws SQLException {
             renewedNanos = System.nanoTime();
             DriverService.Turn turn = client.submit(request(), until(endNanos));
             if (turn.isHolder()) {
@@ -105,7 +132,40 @@ final class LockQueue {
             }
             Duration leaseLeft = Duration.ofMillis(Math.max(1, turn.remainingMs()));
             Duration wait = Collections.min(List.of(leaseLeft, until(endNanos)));
-            return client.await(new DriverService.Holder(), owner::equals, wait).isPresent();
+            return awaitChange(wait).equals(owner);
+        }
+
+        /** Returns the holder once it is this process, or an empty string once another request is worthwhile. */
+        private String awaitChange(Duration wait) throws SQLException {
+            CompletableFuture<Optional<String>> change = client.awaitAsync(
+                    new DriverService.Holder(), holder -> holder.isEmpty() || holder.equals(owner), wait);
+            try {
+                CompletableFuture.anyOf(change, cancellation).get();
+                return change.getNow(Optional.empty()).orElse("");
+            } catch (InterruptedException e) {
+                throw interrupted(e);
+            } catch (ExecutionException | CompletionException e) {
+                throw Errors.unavailable(new IllegalStateException(e.getMessage(), e.getCause()));
+            } finally {
+                change.cancel(false);
+            }
+        }
+
+        /** Ends a wait for the lock. Called by any thread. */
+        void cancel() {
+            cancellation.complete(true);
+            mutex.lock();
+            try {
+                mayBeFirst.signal();
+            } finally {
+                mutex.unlock();
+            }
+        }
+
+        private void requireNotCancelled() throws SQLException {
+            if (cancellation.isDone()) {
+                throw new SQLException("The statement was cancelled while it waited for the write lock.", "57014");
+            }
         }
 
         /** Makes a call to the cluster, during which no other transaction of this process takes the lock away. */
@@ -129,8 +189,8 @@ final class LockQueue {
             }
         }
 
-        void noteWrite() {
-            hasWrites = true;
+        void noteWrites(boolean areUncommitted) {
+            hasWrites = areUncommitted;
         }
 
         /** Notes that the leader has rejected a commit, so that the lock must be requested again. */
@@ -159,14 +219,19 @@ final class LockQueue {
 
     private void requireTime(long endNanos) throws SQLException {
         if (endNanos - System.nanoTime() <= 0) {
-            throw Errors.conflict("The database is locked by a transaction on "
-                    + appliedHolder.get().split(" ", 2)[0] + ", and busy_timeout has passed.");
+            throw Errors.conflict(
+                    "The database is locked by a transaction on " + holdingMember() + ", and busy_timeout has passed.");
         }
     }
 
+    private String holdingMember() {
+        String member = applied.get().holdingMember();
+        return member.isEmpty() ? "another member" : member;
+    }
+
     private void requireTime(long endNanos, RaftException failure) throws SQLException {
-        boolean isHeldByAnother =
-                !appliedHolder.get().isEmpty() && !appliedHolder.get().equals(owner);
+        String holder = applied.get().holder();
+        boolean isHeldByAnother = !holder.isEmpty() && !holder.equals(owner);
         if (isHeldByAnother) {
             requireTime(endNanos);
         }
@@ -183,6 +248,7 @@ final class LockQueue {
             }
             waiting.add(claim);
             while (nanosUntilTurn(claim) > 0) {
+                claim.requireNotCancelled();
                 requireTime(endNanos);
                 long unused =
                         claim.mayBeFirst.awaitNanos(Math.min(nanosUntilTurn(claim), endNanos - System.nanoTime()));
@@ -190,13 +256,17 @@ final class LockQueue {
             claim.usedNanos = System.nanoTime();
             current = claim;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SQLException("The thread was interrupted while it waited for the write lock.", "57014", e);
+            throw interrupted(e);
         } finally {
             waiting.remove(claim);
             signalFirst();
             mutex.unlock();
         }
+    }
+
+    private static SQLException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new SQLException("The thread was interrupted while it waited for the write lock.", "57014", cause);
     }
 
     /**

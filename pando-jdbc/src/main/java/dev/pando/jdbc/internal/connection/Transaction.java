@@ -6,6 +6,7 @@ import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ final class Transaction {
     private final Recording.State start;
     private final BooleanSupplier isCancelled;
     private final LockQueue.Claim claim;
+    private final boolean keepsLock;
     private final SnapshotReads reads = new SnapshotReads();
     private final Draft draft;
 
@@ -32,12 +34,20 @@ final class Transaction {
     /** The failure that has rolled the transaction back; null if there is none. */
     private @Nullable SQLException failure;
 
-    Transaction(Database database, ConnectionOptions options, Recording.State start, BooleanSupplier isCancelled) {
+    /** @param kept a claim that outlasts this transaction; null if the transaction needs its own */
+    Transaction(
+            Database database,
+            ConnectionOptions options,
+            Recording.State start,
+            BooleanSupplier isCancelled,
+            LockQueue.@Nullable Claim kept) {
         this.database = database;
         this.options = options;
         this.start = start;
         this.isCancelled = isCancelled;
-        this.claim = database.lock.new Claim();
+        this.claim = kept == null ? database.lock.new Claim() : kept;
+        this.keepsLock = kept != null;
+        this.isLocking = keepsLock;
         this.draft = new Draft(database, start, reads, options, this::shouldStop);
     }
 
@@ -66,7 +76,7 @@ final class Transaction {
     /** An application runs its transaction again after this error, so nothing of the first run may remain. */
     private void holdLock() throws SQLException {
         try {
-            claim.hold(options.busyTimeout());
+            claim.hold(options.busyTimeout(), /* outwaitsOthers= */ keepsLock);
         } catch (SQLException e) {
             if (hasWritten || reads.snapshot() != null) {
                 failure = e;
@@ -74,6 +84,11 @@ final class Transaction {
             }
             throw e;
         }
+    }
+
+    /** Called by any thread. */
+    void cancelWait() {
+        claim.cancel();
     }
 
     /** Keeps the lock from expiring while the application uses its connection. */
@@ -143,7 +158,7 @@ final class Transaction {
         isLocking = true;
         beforeStatement();
         hasWritten = true;
-        claim.noteWrite();
+        claim.noteWrites(true);
         return onDraft(() -> draft.run(step)).get();
     }
 
@@ -193,13 +208,15 @@ final class Transaction {
         long endNanos = System.nanoTime() + options.busyTimeout().toNanos();
         while (hasWritten) {
             beforeStatement();
-            DriverService.Commit commit = onDraft(() -> draft.finish(database.lock.owner));
+            DriverService.Commit commit = onDraft(() -> draft.finish(database.lock.owner, keepMs()));
             if (commit.changes().length == 0) {
                 return;
             }
             boolean isAccepted = claim.call(() -> submit(commit));
             if (isAccepted) {
-                claim.releaseAfterCommit();
+                if (!keepsLock) {
+                    claim.releaseAfterCommit();
+                }
                 return;
             }
             if (endNanos - System.nanoTime() < 0) {
@@ -209,10 +226,18 @@ final class Transaction {
         }
     }
 
+    private long keepMs() {
+        return keepsLock ? database.lock.lease.plus(replayTime()).toMillis() : 0;
+    }
+
+    /** Returns how long the leader and then this member may need to repeat the statements. */
+    private Duration replayTime() {
+        return draft.workTime().multipliedBy(4);
+    }
+
     private boolean submit(DriverService.Commit commit) throws SQLException {
         try {
-            return database.client.submit(
-                    commit, options.busyTimeout().plus(draft.workTime().multipliedBy(4)));
+            return database.client.submit(commit, options.busyTimeout().plus(replayTime()));
         } catch (RuntimeException e) {
             throw Errors.ofCommit(e);
         }
@@ -224,7 +249,10 @@ final class Transaction {
             draft.discard();
         } finally {
             reads.end();
-            claim.release();
+            claim.noteWrites(false);
+            if (!keepsLock) {
+                claim.release();
+            }
         }
     }
 }

@@ -30,6 +30,12 @@ public record DriverUrl(
     /** Longer than a lease and an election together, unlike sqlite-jdbc's default. */
     private static final String DEFAULT_BUSY_TIMEOUT_MS = "30000";
 
+    /** Returns the options with which the handlers of declared commands run. */
+    public DatabaseOptions forHandlers() {
+        return new DatabaseOptions(
+                connection.hasForeignKeys(), connection.settings(), database.dateProperties(), database.extensions());
+    }
+
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
     public static DriverUrl parse(String url, Properties given) {
         if (!url.startsWith(PREFIX)) {

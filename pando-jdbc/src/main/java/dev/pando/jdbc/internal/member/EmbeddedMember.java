@@ -1,17 +1,18 @@
 package dev.pando.jdbc.internal.member;
 
 import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +28,21 @@ public final class EmbeddedMember {
 
     private volatile @Nullable Running running;
 
-    private record Running(DriverUrl url, Member member, Database database, Thread shutdownHook) {}
+    /** The store that the member has opened last; null before the first. */
+    private volatile @Nullable DriverStore store;
+
+    /** @param isOwned whether the application has started the member with options of its own */
+    private record Running(DriverUrl url, Member member, Database database, Thread shutdownHook, boolean isOwned) {}
 
     private EmbeddedMember() {}
 
     public static EmbeddedMember of(DriverUrl url) {
         return BY_DIRECTORY.computeIfAbsent(url.directory(), directory -> new EmbeddedMember());
+    }
+
+    /** Returns the declaration of the store that this member's connections use. */
+    public DriverProvider database(DriverUrl url) {
+        return new DriverProvider(DriverService.SERVICE, url.forHandlers(), opened -> store = opened);
     }
 
     /** Starts the member unless it is running, and returns its database. */
@@ -41,10 +51,12 @@ public final class EmbeddedMember {
         mutex.lockInterruptibly();
         try {
             current = running;
+            if (current != null && current.isOwned && current.member.closed().isDone()) {
+                throw new IllegalStateException("The member in " + url.directory() + " has stopped. It had the"
+                        + " application's own options, so only PandoDriver.start() can start it again.");
+            }
             if (current == null || current.member.closed().isDone()) {
-                stop();
-                current = start(url);
-                running = current;
+                current = restart(url, /* own= */ null, /* framework= */ null);
             }
         } finally {
             mutex.unlock();
@@ -66,34 +78,77 @@ public final class EmbeddedMember {
         return open(url);
     }
 
+    /**
+     * Starts the member with the application's own options.
+     *
+     * @param framework null, or the options of a framework that also stops the member. They have the URL's names
+     */
+    public Member start(DriverUrl url, RaftOptions own, @Nullable Map<String, String> framework) {
+        mutex.lock();
+        try {
+            Running current = running;
+            if (current != null && !current.member.closed().isDone()) {
+                throw new IllegalStateException("The member in " + url.directory() + " is already running. Start it"
+                        + " before the first connection, or call PandoDriver.stop() first.");
+            }
+            return restart(url, own, framework).member;
+        } finally {
+            mutex.unlock();
+        }
+    }
+
     /** Returns null if the member is not running. */
     public @Nullable Member member() {
         Running current = running;
         return current == null ? null : current.member;
     }
 
-    private static Running start(DriverUrl url) {
+    private Running restart(DriverUrl url, @Nullable RaftOptions own, @Nullable Map<String, String> framework) {
         if (Files.isRegularFile(url.directory())) {
             throw new IllegalArgumentException(
                     url.directory() + " is a file, but the URL must name a data directory. To start from a SQLite file,"
                             + " add the option import.");
         }
-        MemberOptions options = new MemberOptions(url.member());
+        stop();
+        store = null;
+        Map<String, String> values = new HashMap<>(framework == null ? Map.of() : framework);
+        values.putAll(url.member());
+        MemberOptions options = new MemberOptions(values);
         Duration lease = options.lease();
-        AtomicReference<DriverStore> latest = new AtomicReference<>();
-        RaftOptions raft = DriverService.register(options.raftOptions(url.directory()), url.database(), latest::set);
+        RaftOptions raft = withService(options.applyTo(own == null ? Raft.options() : own, url.directory()), url);
         Member member = options.start(raft, url.directory());
         try {
             member.awaitReady(raft.joinTimeout());
-            Database database = new Database(
-                    member, () -> Objects.requireNonNull(latest.get()), url.database(), raft.maxEntryBytes(), lease);
+            Database database = new Database(member, this::latestStore, url.database(), raft.maxEntryBytes(), lease);
             Thread hook = new Thread(() -> stopAfterPool(member, database), "pando-jdbc-shutdown");
-            Runtime.getRuntime().addShutdownHook(hook);
-            return new Running(url, member, database, hook);
+            if (framework == null) {
+                Runtime.getRuntime().addShutdownHook(hook);
+            }
+            Running started = new Running(url, member, database, hook, own != null);
+            running = started;
+            return started;
         } catch (RuntimeException | Error e) {
             member.close();
             throw e;
         }
+    }
+
+    private RaftOptions withService(RaftOptions options, DriverUrl url) {
+        boolean isDeclared = options.machines().stream()
+                .anyMatch(machine -> machine.type().name().equals(DriverService.SERVICE.name()));
+        return isDeclared
+                ? options
+                : DriverService.SERVICE.transactional(database(url)).register(options);
+    }
+
+    private DriverStore latestStore() {
+        DriverStore latest = store;
+        if (latest == null) {
+            throw new IllegalArgumentException(
+                    "The member's service jdbc does not use this URL's database. Pass the same"
+                            + " URL to PandoDriver.database().");
+        }
+        return latest;
     }
 
     /** The JVM runs its hooks concurrently, and the application's own may still be finishing its requests. */

@@ -73,8 +73,13 @@ final class MemberOptions {
         return lease;
     }
 
-    RaftOptions raftOptions(Path directory) {
-        RaftOptions options = Raft.options().dataDir(directory);
+    RaftOptions applyTo(RaftOptions given, Path directory) {
+        Path stated = given.dataDir();
+        if (stated != null && !stated.toAbsolutePath().normalize().equals(directory)) {
+            throw new IllegalArgumentException("The URL names the data directory " + directory + ", but the member's"
+                    + " options name " + stated + ". Remove the option, or use the same directory in both.");
+        }
+        RaftOptions options = given.dataDir(directory);
         for (Map.Entry<String, String> option : new TreeMap<>(values).entrySet()) {
             Setter setter = SETTERS.get(option.getKey());
             try {
@@ -101,7 +106,7 @@ final class MemberOptions {
     Member start(RaftOptions options, Path directory) {
         String listen = values.get("listen");
         String join = values.get("join");
-        boolean hasPeers = values.containsKey("peers");
+        boolean hasPeers = !options.peers().isEmpty();
         boolean bootstraps = isOn("found", values.getOrDefault("found", "false"));
         if (hasPeers && (join != null || bootstraps)) {
             throw new IllegalArgumentException("The option peers replaces found and join. Remove those two.");
@@ -158,7 +163,8 @@ final class MemberOptions {
         if (backup != null) {
             return restore(Path.of(backup), options, listen);
         }
-        try (DatabaseImport imported = new DatabaseImport(Path.of(Objects.requireNonNull(values.get("import"))))) {
+        Path source = Path.of(Objects.requireNonNull(values.get("import")));
+        try (DatabaseImport imported = new DatabaseImport(source, Objects.requireNonNull(options.dataDir()))) {
             return restore(imported.convert(options), options, listen);
         }
     }

@@ -12,24 +12,30 @@ import org.jspecify.annotations.Nullable;
  * lock would drop the holder's draft. Used on the state machine thread.
  */
 final class DeferredRecords implements Records {
+    private static final int MAX_UNSAVED = 1_000;
+
     private final Records stored;
+    private final SharedWriter writer;
 
     /** A null value stands for a deletion. */
     private final Map<String, byte @Nullable []> unsaved = new HashMap<>();
 
-    DeferredRecords(Records stored) {
+    DeferredRecords(Records stored, SharedWriter writer) {
+        this.writer = writer;
         this.stored = stored;
     }
 
     @Override
     public byte @Nullable [] read(String name) {
-        return unsaved.containsKey(name) ? unsaved.get(name) : stored.read(name);
+        return unsaved.containsKey(name)
+                ? unsaved.get(name)
+                : writer.<byte @Nullable []>locked(() -> stored.read(name));
     }
 
     @Override
     public List<String> list(String from, int limit) {
         save();
-        return stored.list(from, limit);
+        return writer.locked(() -> stored.list(from, limit));
     }
 
     @Override
@@ -40,6 +46,10 @@ final class DeferredRecords implements Records {
 
     boolean hasUnsaved() {
         return !unsaved.isEmpty();
+    }
+
+    boolean isFull() {
+        return unsaved.size() >= MAX_UNSAVED;
     }
 
     void save() {
@@ -56,7 +66,7 @@ final class DeferredRecords implements Records {
                 written.put(name, value);
             }
         }
-        stored.write(written, deleted);
+        writer.withoutDraft(() -> stored.write(written, deleted));
         unsaved.clear();
     }
 }

@@ -1,7 +1,7 @@
 package dev.pando.jdbc.internal.store;
 
-/** A transaction whose statements run on a {@link DriverStore}'s writing connection. */
+/** A transaction whose statements run on a {@link SharedWriter}. */
 public interface Drafter {
-    /** Called under the store's mutex, just before the store rolls those statements back. */
+    /** Called under the writer's mutex, just before it rolls those statements back. */
     void beforeDrop();
 }

@@ -1,27 +1,17 @@
 package dev.pando.jdbc.internal.store;
 
 import dev.pando.AccessRole;
-import dev.pando.CommandContext;
-import dev.pando.MachineContext;
-import dev.pando.RaftOptions;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
-import dev.pando.service.TransactionalStore;
-import dev.pando.service.store.StoreProvider;
-import dev.pando.sqlite.internal.connection.DatabaseOptions;
-import java.time.Duration;
-import java.util.function.Consumer;
+import dev.pando.service.store.SharedStore;
 
-/** Declares the service through which the driver's members lock and commit. Stateless. */
+/** Declares the requests with which the driver's members lock and commit. {@link Decisions} runs the commands. */
 public final class DriverService {
-    /** The leader repeats a transaction's statements, which have already met their own timeouts. */
-    private static final Duration HANDLER_TIMEOUT = Duration.ofMinutes(10);
-
     private static final int MAX_OWNER_CHARS = 400;
 
     /** Requests or renews the write lock. */
-    public record Lock(String owner, long leaseMs) implements Command<Turn> {
+    public record Lock(String owner, long leaseMs) implements Command<Turn>, SharedStore.Request {
         public Lock {
             if (owner.isEmpty()
                     || owner.length() > MAX_OWNER_CHARS
@@ -36,78 +26,31 @@ public final class DriverService {
     public record Turn(boolean isHolder, long remainingMs) {}
 
     /** Releases the write lock, or stops waiting for it. */
-    public record Unlock(String owner) implements Command<Void> {}
+    public record Unlock(String owner) implements Command<Void>, SharedStore.Request {}
 
     /**
-     * Commits a transaction and releases the lock. Returns false, and changes nothing, if the database has changed or
-     * another process has the lock.
+     * Commits a transaction. Returns false, and changes nothing, if the database has changed or another process has the
+     * lock.
      *
      * @param base the number of the last commit before the transaction
+     * @param keepMs the lease with which the owner keeps the lock; 0 to release it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Commit(String owner, long base, long dateMs, byte[] changes) implements Command<Boolean> {}
+    public record Commit(String owner, long base, long dateMs, byte[] changes, long keepMs)
+            implements Command<Boolean>, SharedStore.Request {}
 
-    /** Returns the holder of the write lock, or an empty string. The driver also uses it as a barrier. */
-    public record Holder() implements Query<String> {}
+    /** Returns {@link WriteLock#activeHolder}. The driver also uses it as a barrier. */
+    public record Holder() implements Query<String>, SharedStore.Request {}
 
     /** A commit has raw SQL, so an ordinary client must not send one. Members have every role. */
     public static final Service SERVICE = Service.named("jdbc")
-            .command("lock", Lock.class)
-            .command("unlock", Unlock.class)
-            .command("commit", Commit.class)
-            .query("holder", Holder.class)
+            .command("pando.lock", Lock.class)
+            .command("pando.unlock", Unlock.class)
+            .command("pando.commit", Commit.class)
+            .query("pando.holder", Holder.class)
             .requireRole(AccessRole.ADMIN, Lock.class)
             .requireRole(AccessRole.ADMIN, Unlock.class)
             .requireRole(AccessRole.ADMIN, Commit.class);
 
     private DriverService() {}
-
-    /** @param onOpen receives each store that the member opens. It opens another after it has copied a checkpoint */
-    public static RaftOptions register(RaftOptions options, DatabaseOptions database, Consumer<DriverStore> onOpen) {
-        StoreProvider<Decision, WriteLock> provider = new StoreProvider<>() {
-            @Override
-            public int lastMigration() {
-                return 0;
-            }
-
-            @Override
-            public DriverStore open(MachineContext context) {
-                DriverStore store = new DriverStore(context, database);
-                onOpen.accept(store);
-                return store;
-            }
-        };
-        TransactionalStore<Decision, WriteLock> store = () -> provider;
-        return SERVICE.transactional(store)
-                .handlerTimeout(HANDLER_TIMEOUT)
-                .onCommand(Lock.class, DriverService::lock)
-                .onVoidCommand(Unlock.class, DriverService::unlock)
-                .onCommand(Commit.class, DriverService::commit)
-                .onQuery(Holder.class, (lock, query) -> lock.holder())
-                .register(options);
-    }
-
-    private static Turn lock(Decision decision, Lock request, CommandContext context) {
-        decision.lock =
-                decision.lock.requestedBy(new WriteLock.Request(request.owner, request.leaseMs), context.timeMs());
-        return new Turn(decision.lock.holder().equals(request.owner), decision.lock.expiresMs() - context.timeMs());
-    }
-
-    private static void unlock(Decision decision, Unlock request, CommandContext context) {
-        decision.lock = decision.lock.without(request.owner, context.timeMs());
-    }
-
-    /** Every accepted transaction has run on exactly its predecessor's state, which makes all of them serializable. */
-    private static boolean commit(Decision decision, Commit commit, CommandContext context) {
-        if (commit.base != decision.head) {
-            return false;
-        }
-        String holder = decision.lock.holder();
-        if (!holder.isEmpty() && !holder.equals(commit.owner)) {
-            return false; // the holder's transaction would fail instead
-        }
-        decision.accepted = commit;
-        decision.lock = decision.lock.without(commit.owner, context.timeMs());
-        return true;
-    }
 }

@@ -17,12 +17,46 @@ import java.util.StringJoiner;
 public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     static final WriteLock FREE = new WriteLock(List.of(), 0, 0);
 
-    /** @param owner identifies one run of a member */
-    public record Request(String owner, long leaseMs) {}
+    /** Begins the owner of a turn of the service's handlers. Any handler may run during such a turn. */
+    private static final String HANDLERS = "handlers ";
+
+    /** The expiry of a turn whose handler has run. Further handlers run until a transaction requests the lock. */
+    private static final long SERVED = 0;
+
+    /** @param owner identifies one run of a member, or the session of a command that waits for its turn */
+    public record Request(String owner, long leaseMs) {
+        static Request ofHandler(long session, long leaseMs) {
+            return new Request(HANDLERS + session, leaseMs);
+        }
+    }
 
     /** Returns an empty string if the lock is free. */
     public String holder() {
         return queue.isEmpty() ? "" : queue.get(0).owner;
+    }
+
+    /** Like {@link #holder}, but empty too if the next request would take the lock from the service's handlers. */
+    String activeHolder() {
+        return expiresMs == SERVED ? "" : holder();
+    }
+
+    boolean isOpenToHandlers() {
+        return queue.isEmpty() || holder().startsWith(HANDLERS);
+    }
+
+    /** Returns the address of the member whose transaction has the lock, or an empty string. */
+    public String holdingMember() {
+        return isOpenToHandlers() ? "" : holder().split(" ", 2)[0];
+    }
+
+    /** Queues a handler behind a transaction. If it can run now instead, it leaves the queue. */
+    WriteLock requestedByHandler(Request request, long nowMs) {
+        WriteLock current = isOpenToHandlers() ? this : requestedBy(request, nowMs);
+        if (!current.isOpenToHandlers()) {
+            return current;
+        }
+        boolean endsTurn = current.holder().equals(request.owner) && current.queue.size() > 1;
+        return endsTurn ? new WriteLock(current.queue, current.sinceMs, SERVED) : current.without(request.owner, nowMs);
     }
 
     /** Renews the holder's lease, or lets another process wait. That process first removes a holder that has expired. */

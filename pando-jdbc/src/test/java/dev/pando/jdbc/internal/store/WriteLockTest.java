@@ -34,4 +34,20 @@ final class WriteLockTest {
         assertThat(request(renewed, "a", 99).holder()).isEqualTo("a");
         assertThat(renewed.without("b", 15)).isEqualTo(renewed);
     }
+
+    @Test
+    void handlersGetATurnBetweenTransactionsAndKeepItOnlyUntilTheyHaveRun() {
+        WriteLock.Request command = WriteLock.Request.ofHandler(7, 1_000);
+        WriteLock waiting = request(request(WriteLock.FREE, "a", 0).requestedByHandler(command, 1), "b", 2);
+        WriteLock turn = waiting.without("a", 3);
+        WriteLock served = turn.requestedByHandler(command, 4);
+
+        assertThat(waiting.isOpenToHandlers()).isFalse();
+        assertThat(request(turn, "b", 500).isOpenToHandlers()).isTrue();
+        assertThat(turn.requestedByHandler(WriteLock.Request.ofHandler(8, 1_000), 4))
+                .isEqualTo(turn);
+        assertThat(served.isOpenToHandlers()).isTrue();
+        assertThat(served.activeHolder()).isEmpty();
+        assertThat(request(served, "b", 5).holder()).isEqualTo("b");
+    }
 }

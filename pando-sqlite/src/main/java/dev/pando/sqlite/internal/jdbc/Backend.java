@@ -126,6 +126,8 @@ public interface Backend {
 
     default void hintReadOnly(boolean isReadOnly) {}
 
+    default void setClientInfo(String name, @Nullable String value) {}
+
     default boolean isValid() {
         return true;
     }

@@ -70,6 +70,11 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             case "releaseSavepoint" -> transaction.release(nameOf(arguments[0]));
             case "setTransactionIsolation" -> isolation = (Integer) arguments[0];
             case "setReadOnly" -> connections.backend.hintReadOnly((Boolean) arguments[0]);
+            case "setClientInfo" -> {
+                if (arguments[0] instanceof String name) {
+                    connections.backend.setClientInfo(name, (String) arguments[1]);
+                }
+            }
             default -> {} // a hint, which must not reach the shared connection
         }
     }

@@ -117,7 +117,8 @@ abstract class JdbcProxy<T> implements InvocationHandler {
 
     static Object unwrap(Object proxy, Class<?> wanted) throws SQLException {
         if (!wanted.isInstance(proxy)) {
-            throw new SQLException("A handler cannot use the driver's " + wanted.getSimpleName() + ". Use plain JDBC.");
+            throw new SQLException(
+                    "Pando does not expose the driver's " + wanted.getSimpleName() + ". Use plain JDBC.");
         }
         return proxy;
     }

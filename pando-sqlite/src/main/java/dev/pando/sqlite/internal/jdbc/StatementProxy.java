@@ -86,7 +86,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         Compiled statement = backend.compile(connections.pool, sql);
         if (statement.parsed.objection() != null) {
             connections.pool.release(statement);
-            throw new SQLException(statement.parsed.objection());
+            throw new SQLException(statement.parsed.objection(), "0A000");
         }
         return statement;
     }

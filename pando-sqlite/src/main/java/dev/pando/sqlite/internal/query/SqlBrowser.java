@@ -46,6 +46,7 @@ final class SqlBrowser {
                 case TABLES -> query(TABLES, request.limit(), -1);
                 case ROWS -> rowsOf(request);
                 case SQL -> runStatement(request);
+                case FILE -> throw Browse.noFile();
             };
         } catch (SQLException e) {
             throw failure(e);

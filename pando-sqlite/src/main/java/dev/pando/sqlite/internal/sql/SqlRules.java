@@ -37,7 +37,7 @@ public enum SqlRules {
 
     public static final String TEMPORARY_OBJECT =
             "A temporary table, view or trigger would not survive a restart. Drop it"
-                    + " before the handler returns, or create an ordinary one.";
+                    + " in the same transaction, or create an ordinary one.";
 
     private static final Set<String> SCHEMA_VERBS = Set.of("CREATE", "ALTER", "DROP", "ANALYZE");
 
@@ -109,8 +109,8 @@ public enum SqlRules {
     }
 
     public static String usesFiles(String verb) {
-        return "A handler cannot run " + verb + ", because its effect would depend on the member's files. Keep all data"
-                + " in the service's database.";
+        return "Pando does not allow " + verb + ", because its effect would depend on the member's files. Keep all data"
+                + " in one database.";
     }
 
     public static String highestRowId(String table) {

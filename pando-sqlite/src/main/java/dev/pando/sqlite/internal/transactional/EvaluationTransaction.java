@@ -107,6 +107,20 @@ final class EvaluationTransaction {
         return result;
     }
 
+    /** Like {@link #evaluate}, for changes that are already recorded. */
+    void adopt(Attempt attempt, ForeignKeyCheck keyCheck, byte[] changes, long dateMs) throws SQLException {
+        try {
+            Recorder unused = beginAlone(attempt, keyCheck);
+            engine.replayer.replay(changes, dateMs);
+            engine.scratch.checkDeferred();
+        } finally {
+            recorder = null;
+        }
+        endHandler();
+        evaluated.add(new Evaluated(changes, dateMs));
+        isIntact = true;
+    }
+
     /** Begins a transaction that stays open until {@link #rollBack}, and returns its recorder. */
     Recorder beginAlone(Attempt attempt, ForeignKeyCheck keyCheck) {
         engine.link.links.requireIntact();

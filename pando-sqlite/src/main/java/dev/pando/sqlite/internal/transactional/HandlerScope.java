@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Binds the connections of a transactional command, query or migration to the thread that runs it, so that {@link
  * HandlerDataSource} can find them.
  */
-final class HandlerScope {
+public final class HandlerScope {
     private static final ThreadLocal<@Nullable Connections> CURRENT = new ThreadLocal<>();
 
     private HandlerScope() {}
@@ -18,6 +18,10 @@ final class HandlerScope {
     /** Returns the connections of the handler that this thread is running, or null. */
     static @Nullable Connections current() {
         return CURRENT.get();
+    }
+
+    public static boolean isInHandler() {
+        return current() != null;
     }
 
     /** Runs a handler, and closes its connections. A failure of the store replaces the handler's outcome. */

@@ -74,13 +74,18 @@ public final class RecordedDatabase implements AutoCloseable {
         records = new RecordTable(link, this::beginApplying);
     }
 
-    byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
+    /** Returns whether changes can join the running evaluation. SQLite switches foreign keys only between transactions. */
+    public boolean canEvaluateWith(boolean hasForeignKeys) {
+        return !batch.isOpen() || engine.hasForeignKeys() == hasForeignKeys;
+    }
+
+    public byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
         beforeEvaluation(attempt, options.enforcesForeignKeys());
         return batch.evaluate(attempt, newKeyCheck(/* isMigration= */ false), handler);
     }
 
-    <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
-        beforeEvaluation(attempt, options.enforcesForeignKeys());
+    public <T> T inspect(Attempt attempt, EffectStore.Lookup<Connection, T> lookup) throws Exception {
+        beforeEvaluation(attempt, engine.hasForeignKeys());
         boolean isAlone = !batch.isOpen();
         try {
             return batch.inspect(attempt, newKeyCheck(/* isMigration= */ false), lookup);
@@ -116,7 +121,7 @@ public final class RecordedDatabase implements AutoCloseable {
     }
 
     /**
-     * Tries changes that another member has recorded, and rolls them back.
+     * Adds changes that another member has recorded to the running evaluation.
      *
      * @throws CommandRejectedException unless {@link #apply} is certain to accept them on this state
      */
@@ -129,13 +134,10 @@ public final class RecordedDatabase implements AutoCloseable {
             }
         }
         try {
-            Recording unused = record(attempt, new Recording.State(writes.hasForeignKeys(), 0, 0, 0));
-            engine.replayer.replay(changes, dateMs);
-            engine.scratch.checkDeferred();
+            beforeEvaluation(attempt, writes.hasForeignKeys());
+            batch.adopt(attempt, newKeyCheck(/* isMigration= */ false), changes, dateMs);
         } catch (EffectMismatchException | SQLException e) {
             throw new CommandRejectedException("The leader cannot reproduce the transaction. " + e.getMessage());
-        } finally {
-            batch.rollBack();
         }
     }
 
@@ -254,7 +256,7 @@ public final class RecordedDatabase implements AutoCloseable {
         }
     }
 
-    <T> ConcurrentQueryable.Read<T> beginRead(EffectStore.Lookup<Connection, T> query) {
+    public <T> ConcurrentQueryable.Read<T> beginRead(EffectStore.Lookup<Connection, T> query) {
         return readers.begin(reader -> QueryBackend.run(reader, query));
     }
 

@@ -66,7 +66,7 @@ public final class SqlClassifier {
             case "PRAGMA" -> Pragmas.classify(text, tokens);
             case "EXPLAIN" ->
                 tokens.contains("PRAGMA")
-                        ? ParsedSql.rejected("A handler cannot explain a PRAGMA.")
+                        ? ParsedSql.rejected("Pando cannot explain a PRAGMA.")
                         : ParsedSql.of(Kind.REPORT, text, "");
             case "VACUUM" -> tokens.contains("INTO") ? usesFiles("VACUUM INTO") : ParsedSql.ignored();
             case "ATTACH", "DETACH", "BACKUP", "RESTORE" -> usesFiles(tokens.get(0));
@@ -80,7 +80,7 @@ public final class SqlClassifier {
             return write(tokens.contains("INTO") ? Kind.INSERT : Kind.UPDATE_OR_DELETE, text, tokens);
         }
         if (namesIn(tokens).contains("PRAGMA_OPTIMIZE")) {
-            return ParsedSql.rejected("A handler cannot read pragma_optimize, which writes. Run ANALYZE instead.");
+            return ParsedSql.rejected("Pando does not allow pragma_optimize, which writes. Run ANALYZE instead.");
         }
         return ParsedSql.of(Kind.SELECT, text, "");
     }

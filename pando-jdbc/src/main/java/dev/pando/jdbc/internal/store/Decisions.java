@@ -1,0 +1,119 @@
+package dev.pando.jdbc.internal.store;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.service.Command;
+import dev.pando.service.store.Attempt;
+import dev.pando.service.store.EffectStore;
+import dev.pando.service.store.SharedStore;
+import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.changes.DriverChanges;
+import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's decisions in one batch: who gets the write lock, which commits are accepted, and when the service's
+ * handlers run. Used on the state machine thread.
+ */
+final class Decisions {
+    private static final byte[] NO_CHANGES = {};
+
+    /** How long transactions wait for a caller that was locked out to submit its command again. */
+    private static final long COMMAND_LEASE_MS = 1_000;
+
+    /** A batch runs its deadlines before any request can take the lock from them, so they need no time. */
+    private static final long DEADLINE_LEASE_MS = 1;
+
+    private final SharedWriter writer;
+    private final boolean handlersHaveForeignKeys;
+
+    /** The number of the last applied commit. */
+    private final long appliedHead;
+
+    /** The number of the last commit, including those of the batch so far. A handler's changes count as one. */
+    private long head;
+
+    private WriteLock lock;
+
+    Decisions(SharedWriter writer, boolean handlersHaveForeignKeys, long head, WriteLock lock) {
+        this.writer = writer;
+        this.handlersHaveForeignKeys = handlersHaveForeignKeys;
+        this.appliedHead = head;
+        this.head = head;
+        this.lock = lock;
+    }
+
+    WriteLock lock() {
+        return lock;
+    }
+
+    SharedStore.Evaluated decide(Attempt attempt, Command<?> request, long nowMs) {
+        requireLevel(attempt);
+        if (request instanceof DriverService.Commit commit) {
+            return commit(attempt, commit, nowMs);
+        }
+        if (request instanceof DriverService.Lock wanted) {
+            WriteLock next = lock.requestedBy(new WriteLock.Request(wanted.owner(), wanted.leaseMs()), nowMs);
+            return change(next, new DriverService.Turn(next.holder().equals(wanted.owner()), next.expiresMs() - nowMs));
+        }
+        return change(lock.without(((DriverService.Unlock) request).owner(), nowMs), null);
+    }
+
+    private static void requireLevel(Attempt attempt) {
+        if (attempt.protocolLevel() < FeatureLevel.CHECKED_EFFECTS) {
+            throw new CommandRejectedException(
+                    "The JDBC driver needs protocol level 6. Unset max-protocol-level on all members.");
+        }
+    }
+
+    private SharedStore.Evaluated change(WriteLock next, @Nullable Object result) {
+        byte[] changes = next.equals(lock) ? NO_CHANGES : new DriverChanges(next.encode(), 0, NO_CHANGES).encode();
+        lock = next;
+        return new SharedStore.Evaluated(result, changes);
+    }
+
+    /** Every accepted transaction has run on exactly its predecessor's state, which makes all of them serializable. */
+    private SharedStore.Evaluated commit(Attempt attempt, DriverService.Commit commit, long nowMs) {
+        // A member drafts only on an applied state, so a batch has at most one commit.
+        if (commit.base() > appliedHead || commit.changes().length == 0) {
+            throw new CommandRejectedException("The commit was not drafted by Pando's driver.");
+        }
+        boolean isLockedOut = !lock.holder().isEmpty() && !lock.holder().equals(commit.owner());
+        if (commit.base() != head || isLockedOut || !fitsBatch(new ChangesReader(commit.changes()).hasForeignKeys())) {
+            return new SharedStore.Evaluated(false, NO_CHANGES);
+        }
+        WriteLock next = commit.keepMs() > 0
+                ? lock.requestedBy(new WriteLock.Request(commit.owner(), commit.keepMs()), nowMs)
+                : lock.without(commit.owner(), nowMs);
+        byte[] changes = new DriverChanges(next.encode(), commit.dateMs(), commit.changes()).encode();
+        attempt.checkLimits(changes.length);
+        writer.reserve().verify(attempt, commit.changes(), commit.dateMs());
+        head++;
+        lock = next;
+        return new SharedStore.Evaluated(true, changes);
+    }
+
+    private boolean fitsBatch(boolean hasForeignKeys) {
+        return !writer.isReserved() || writer.reserve().canEvaluateWith(hasForeignKeys);
+    }
+
+    SharedStore.Admission admit(long session, long nowMs) {
+        if (lock.isOpenToHandlers() && !fitsBatch(handlersHaveForeignKeys)) {
+            return new SharedStore.Admission(1, NO_CHANGES);
+        }
+        long leaseMs = session == 0 ? DEADLINE_LEASE_MS : COMMAND_LEASE_MS;
+        byte[] changes = change(lock.requestedByHandler(WriteLock.Request.ofHandler(session, leaseMs), nowMs), null)
+                .changes();
+        boolean mayRun = lock.isOpenToHandlers() && fitsBatch(handlersHaveForeignKeys);
+        return new SharedStore.Admission(mayRun ? 0 : Math.max(1, lock.expiresMs() - nowMs), changes);
+    }
+
+    byte[] runHandler(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
+        requireLevel(attempt);
+        byte[] changes = writer.reserve().evaluate(attempt, handler);
+        if (changes.length > 0) {
+            head++;
+        }
+        return changes;
+    }
+}

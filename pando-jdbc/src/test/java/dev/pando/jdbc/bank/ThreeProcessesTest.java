@@ -1,0 +1,208 @@
+package dev.pando.jdbc.bank;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.testsupport.ChildJvm;
+import dev.pando.testsupport.ReservedPorts;
+import dev.pando.testsupport.Sweep;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
+/** Runs three {@link BankProcess}es over TLS, and kills, pauses, wipes and upgrades them. */
+@Tag("real-clock")
+@Tag("slow")
+@DisabledOnOs(OS.WINDOWS) // has no SIGSTOP
+final class ThreeProcessesTest {
+    private static final int KILLS = Sweep.isSampled() ? 2 : 50;
+    private static final int TRANSFERS_PER_ROUND = 30;
+    private static final String FIRST_RELEASE = "classpath:db/first,classpath:db/receipts";
+    private static final Path CERTIFICATES = Path.of(System.getProperty("pando.root", ".."))
+            .resolve("pando-transport/src/test/resources/dev/pando/transport/testing/certificates");
+
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
+    @TempDir
+    Path dir;
+
+    private final List<String> peers = List.of(ports.address(), ports.address(), ports.address());
+    private final List<Instance> instances = new ArrayList<>();
+
+    /** The SQLState of each transfer that has ended, or {@code committed}. */
+    private final Map<String, String> outcomes = new HashMap<>();
+
+    @AfterEach
+    void stop() {
+        instances.forEach(
+                instance -> instance.process.destroyForcibly().onExit().join());
+    }
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void moneyAddsUpAndNoAcknowledgedCommitIsLost() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            instances.add(new Instance(i, FIRST_RELEASE));
+        }
+        for (Instance instance : instances) {
+            instance.await("ready");
+        }
+        startTransfers(instances);
+        awaitTransfers(instances);
+        assertThat(outcomes.values()).hasSize(3 * TRANSFERS_PER_ROUND).containsOnly("committed");
+
+        SplittableRandom random = new SplittableRandom(1);
+        for (int kill = 1; kill <= KILLS; kill++) {
+            if (kill % 10 == 1) {
+                pauseBeyondLease(random.nextInt(3));
+            }
+            String release = kill > KILLS / 2 ? FIRST_RELEASE + ",classpath:db/second" : FIRST_RELEASE;
+            killAndRestart(random.nextInt(3), 1 + random.nextInt(TRANSFERS_PER_ROUND - 1), kill == KILLS / 2, release);
+        }
+
+        System.out.println(outcomes.values().stream().collect(groupingBy(outcome -> outcome, counting())));
+        for (Instance instance : instances) {
+            requireExactData(instance);
+        }
+    }
+
+    private void killAndRestart(int victim, int afterTransfers, boolean wipes, String release) throws Exception {
+        startTransfers(instances);
+        Instance killed = instances.get(victim);
+        killed.awaitEnded(afterTransfers);
+        killed.process.toHandle().destroyForcibly();
+        killed.process.waitFor();
+        killed.output.lines().forEach(killed::note);
+        if (wipes) {
+            FileSystemUtils.deleteRecursively(dir.resolve("data" + victim));
+        }
+        instances.set(victim, new Instance(victim, release));
+        awaitTransfers(allBut(victim));
+        instances.get(victim).await("ready");
+    }
+
+    /** The others can finish their transfers only after the paused holder's lease has expired. */
+    private void pauseBeyondLease(int victim) throws Exception {
+        Instance paused = instances.get(victim);
+        paused.input.println("hold");
+        paused.await("holding");
+        paused.signal("-STOP");
+        startTransfers(allBut(victim));
+        awaitTransfers(allBut(victim));
+        paused.signal("-CONT");
+        paused.input.println("commit");
+        assertThat(paused.await("ended")).endsWith(" 40001");
+    }
+
+    private List<Instance> allBut(int index) {
+        return instances.stream()
+                .filter(other -> !other.equals(instances.get(index)))
+                .toList();
+    }
+
+    private static void startTransfers(List<Instance> on) {
+        on.forEach(instance ->
+                instance.input.println("transfer\n".repeat(TRANSFERS_PER_ROUND).strip()));
+    }
+
+    private static void awaitTransfers(List<Instance> on) throws IOException {
+        for (Instance instance : on) {
+            instance.awaitEnded(TRANSFERS_PER_ROUND);
+        }
+    }
+
+    /** The second release's migration has added a cent to each account. */
+    private void requireExactData(Instance instance) throws IOException {
+        String dump = "SELECT id FROM receipt UNION ALL SELECT owner || cents FROM account ORDER BY 1";
+        Set<String> stored = Set.of(instance.query(dump).split(",", -1));
+        int moved = Integer.parseInt(instance.query("SELECT sum(cents) FROM receipt"));
+
+        assertThat(stored).contains("ann" + (101 - moved), "bo" + (101 + moved));
+        outcomes.forEach((id, outcome) -> {
+            assertThat(outcome).isIn("committed", "40001");
+            assertThat(stored.contains(id)).as("%s %s", id, outcome).isEqualTo(outcome.equals("committed"));
+        });
+        assertThat(instance.query(dump)).isEqualTo(instances.get(0).query(dump));
+    }
+
+    private final class Instance {
+        final Process process;
+        final BufferedReader output;
+        final PrintWriter input;
+
+        Instance(int index, String release) throws IOException {
+            String url = "jdbc:pando:" + dir.resolve("data" + index) + "?peers=" + String.join(",", peers)
+                    + "&advertise=" + peers.get(index) + "&tls-cert=" + CERTIFICATES.resolve("pss.pem")
+                    + "&tls-key=" + CERTIFICATES.resolve("pss.pem") + "&tls-ca=" + CERTIFICATES.resolve("pss-ca.crt");
+            List<String> flags = List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-Xmx256m",
+                    "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+                    "-Dorg.sqlite.tmpdir=" + dir);
+            process = ChildJvm.builder(flags, BankProcess.class, url, release)
+                    .redirectErrorStream(true)
+                    .start();
+            output = process.inputReader(StandardCharsets.UTF_8);
+            input = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), /* autoFlush= */ true);
+        }
+
+        /** Returns the rest of the next line that begins with a word. */
+        String await(String word) throws IOException {
+            StringBuilder skipped = new StringBuilder();
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                note(line);
+                if (line.startsWith("> " + word)) {
+                    return line.substring(2 + word.length()).strip();
+                }
+                skipped.append(line).append('\n');
+            }
+            throw new AssertionError("The process has exited:\n" + skipped);
+        }
+
+        void awaitEnded(int transfers) throws IOException {
+            for (int i = 0; i < transfers; i++) {
+                await("ended");
+            }
+        }
+
+        void note(String line) {
+            if (line.startsWith("> ended ")) {
+                String[] words = line.split(" ", 4);
+                outcomes.put(words[2], words[3]);
+            }
+        }
+
+        String query(String sql) throws IOException {
+            input.println(sql);
+            return await("rows");
+        }
+
+        void signal(String name) throws Exception {
+            assertThat(new ProcessBuilder("kill", name, Long.toString(process.pid()))
+                            .start()
+                            .waitFor())
+                    .isZero();
+        }
+    }
+}

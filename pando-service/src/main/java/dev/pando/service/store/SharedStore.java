@@ -1,0 +1,51 @@
+package dev.pando.service.store;
+
+import dev.pando.service.Command;
+import dev.pando.service.Query;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An {@link EffectStore} whose data the JDBC driver's transactions write too. A <i>write lock</i> lets those and the
+ * service's handlers take turns. Used on the state machine thread. Times are replicated.
+ */
+public interface SharedStore {
+    /** Marks a command or a query that the store runs by itself, without a handler. */
+    interface Request {}
+
+    /** The result of a {@link Request}, and its changes. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Evaluated(@Nullable Object result, byte[] changes) {}
+
+    /**
+     * The response to a handler's request for its turn.
+     *
+     * @param waitMs 0 if the handler may run now. Otherwise, its caller retries after at most this time
+     * @param changes those of the lock, which take effect whatever the handler does; empty if there are none
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Admission(long waitMs, byte[] changes) {}
+
+    /**
+     * The write lock, as one member has applied it.
+     *
+     * @param holder the address of the member whose transaction has the lock; empty if none has
+     * @param heldMs for how long that member has had it
+     * @param waiting the number of members, and of callers of commands, that wait for it
+     */
+    record LockStatus(String holder, long heldMs, int waiting) {}
+
+    /** Like {@link EffectStore#evaluate}, for a {@link Request}. */
+    Evaluated evaluateOwn(Attempt attempt, Command<?> request, long timeMs);
+
+    /** Runs a {@link Request} on the applied state. */
+    Object readOwn(Query<?> request);
+
+    /** @param session the caller of a command; 0 for a deadline */
+    Admission admit(long session, long timeMs);
+
+    /** Returns whether handlers may run after the running batch so far, or else on the applied state. */
+    boolean isOpenToHandlers();
+
+    /** Called by any thread. */
+    LockStatus lockStatus();
+}

@@ -1,0 +1,37 @@
+package dev.pando.spring.boot;
+
+import dev.pando.Member;
+import dev.pando.RaftOptions;
+import dev.pando.jdbc.PandoDriver;
+import dev.pando.jdbc.internal.member.DriverUrl;
+import dev.pando.jdbc.internal.member.EmbeddedMember;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
+/** Starts the member through the JDBC driver, so that the data source shares it. Loaded only if the driver is used. */
+record SharedDriver(String url) {
+    Member start(RaftOptions options, PandoProperties properties, boolean isListenSet) {
+        if (properties.witness()) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "pando.witness", true, "A witness has no database, so it cannot serve spring.datasource.url.");
+        }
+        Map<String, String> placement = new HashMap<>();
+        if (properties.found()) {
+            placement.put("found", "true");
+        }
+        if (!properties.join().isEmpty()) {
+            placement.put("join", String.join(",", properties.join()));
+        }
+        if (isListenSet || !placement.isEmpty()) {
+            placement.put("listen", properties.listen());
+        }
+        DriverUrl parsed = DriverUrl.parse(url, new Properties());
+        return EmbeddedMember.of(parsed).start(parsed, options, placement);
+    }
+
+    void stop() {
+        PandoDriver.stop(url);
+    }
+}
