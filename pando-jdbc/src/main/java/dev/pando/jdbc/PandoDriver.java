@@ -63,7 +63,7 @@ public final class PandoDriver implements Driver {
 
     /**
      * Starts a URL's member with further options, such as handlers or other state machines. The URL's connections then
-     * share that member. Once it has stopped, they fail until this method or {@link #stop} is called.
+     * share that member. Once it has stopped, they fail until this method is called again.
      *
      * @param options those in the URL take precedence
      * @throws IllegalArgumentException if the URL is invalid, or the options name another data directory
@@ -77,7 +77,7 @@ public final class PandoDriver implements Driver {
 
     /**
      * Stops the member of a URL gracefully, if it is running. Close the connections first, because their calls fail
-     * afterwards. The next connection starts the member again.
+     * afterwards. The next connection starts the member again, unless {@link #start} had started it.
      *
      * @throws IllegalArgumentException if the URL is invalid
      */

@@ -218,9 +218,9 @@ final class ClusterTest {
         changes.add(new Write("DELETE FROM accounts", List.of(), 0, null, Inputs.forReplay(), 99, null));
         long head = 2 + ACCOUNTS;
 
-        assertThat(client.submit(new DriverService.Commit("other", head - 1, 0, changes.toBytes(), 0)))
+        assertThat(client.submit(new DriverService.Commit("other", head - 1, 0, changes.toBytes(), 0, 0)))
                 .isFalse();
-        assertThatThrownBy(() -> client.submit(new DriverService.Commit("other", head, 0, changes.toBytes(), 0)))
+        assertThatThrownBy(() -> client.submit(new DriverService.Commit("other", head, 0, changes.toBytes(), 0, 0)))
                 .isInstanceOf(CommandRejectedException.class)
                 .hasMessageContaining("changes 5 rows instead of 99");
     }

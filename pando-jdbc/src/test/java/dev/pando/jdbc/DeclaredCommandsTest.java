@@ -9,16 +9,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.CommandRejectedException;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
+import dev.pando.OverloadedException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.jdbc.SqlService.Read;
 import dev.pando.jdbc.SqlService.Run;
+import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.Service;
 import dev.pando.service.ServiceClient;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -174,6 +178,38 @@ final class DeclaredCommandsTest {
                 .hasMessageContaining("A handler cannot use a connection of the driver");
     }
 
+    /** The statement holds the writing connection until it is cancelled. */
+    @Test
+    void queriesAndTheSearchForDeadlinesDoNotWaitForARunningStatement() throws Exception {
+        try (Statement endless = db.createStatement()) {
+            rows(db, "BEGIN", "UPDATE t SET v = 2");
+            Future<Boolean> running = elsewhere(() -> endless.execute(
+                    "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"));
+
+            for (int i = 0; i < 200; i++) {
+                service.submit(new DriverService.Unlock("another"), Duration.ofSeconds(20));
+                assertThat(service.read(new Read("SELECT v FROM t"))).isEqualTo("1");
+            }
+
+            assertThat(running).isNotDone();
+            endless.cancel();
+            assertThatThrownBy(running::get).hasMessageContaining("cancelled");
+        }
+    }
+
+    @Test
+    void tooManyWaitingCommandsOfAThreadAreRejected() throws Exception {
+        rows(db, "BEGIN", "UPDATE t SET v = 2");
+        Run large = new Run("SELECT 1 -- " + "x".repeat(500_000));
+
+        List<CompletableFuture<String>> results =
+                Stream.generate(() -> service.submitAsync(large)).limit(80).toList();
+        rows(db, "COMMIT");
+
+        assertThatThrownBy(results.get(79)::join).hasCauseInstanceOf(OverloadedException.class);
+        assertThat(results.get(50).get()).isEqualTo("1");
+    }
+
     @Test
     void mistakesInTheSetupNameTheirRemedy(@TempDir Path other) {
         assertThatThrownBy(() -> Service.named("shop").transactional(PandoDriver.database(url)))
@@ -183,7 +219,7 @@ final class DeclaredCommandsTest {
                         PandoDriver.start("jdbc:pando:" + other, Raft.options().dataDir(Path.of("else"))))
                 .hasMessageContaining("use the same directory");
 
-        member.close();
+        PandoDriver.stop(url);
 
         failsWith("08001", () -> DriverManager.getConnection(url));
     }

@@ -54,6 +54,12 @@ final class CommandEvaluator<W> {
     /** See {@link Evaluator#evaluate}. */
     Effect evaluate(TransactionBatch batch, byte[] encoded, long session) {
         HandlerRun run = batch.startRun(timeoutNanos, session);
+        boolean needsTurn = service.hasWriteLock() && !typeOf(encoded).isOfStore();
+        long waitMs = needsTurn ? batch.requestTurn(store, session) : 0;
+        if (waitMs > 0) {
+            run.setOutcome(LockedOut.encode(waitMs));
+            return run.toEffect(Effect.LOCK, null, NO_CHANGES);
+        }
         RequestKey key = Frame.keyOf(encoded);
         UsedKey used = key == null ? null : findUse(batch, key);
         if (key != null && used != null) {
@@ -68,11 +74,6 @@ final class CommandEvaluator<W> {
                     + " of "
                     + service + ", but version " + batch.version + " is active, so it was not run. The status names"
                     + " any member that is not upgraded, and any migration that has failed.");
-        }
-        long waitMs = request.type.isOfStore() ? 0 : batch.requestTurn(store, session);
-        if (waitMs > 0) {
-            run.setOutcome(LockedOut.encode(waitMs));
-            return run.toEffect(Effect.LOCK, null, NO_CHANGES);
         }
         return key == null ? handle(batch, run, request) : handleWithNewKey(batch, run, request, key);
     }

@@ -3,6 +3,7 @@ package dev.pando.service;
 import dev.pando.Codec;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
+import dev.pando.OverloadedException;
 import dev.pando.Queries;
 import dev.pando.Raft;
 import dev.pando.service.store.SharedStore;
@@ -13,8 +14,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 record LockWaits(Service service, Machine<Command<?>, Outcome> machine, Queries<Query<?>, EncodedOutcome> queries) {
     private static final Query<?> TURN = new QueryCodec.OfTool(BuiltIn.awaitTurn());
+
+    /** Bounds the commands of the process that wait for earlier ones, which the member has not counted yet. */
+    private static final Semaphore QUEUED_BYTES = new Semaphore(32 << 20);
+
+    private static final int BYTES_PER_CALL = 600;
 
     /** Completes once all asynchronous commands of the thread have ended. */
     private static final ThreadLocal<CompletableFuture<?>> EARLIER =
@@ -58,14 +66,25 @@ record LockWaits(Service service, Machine<Command<?>, Outcome> machine, Queries<
             return machine.submitAsync(command);
         }
         Codec<Command<?>> codec = service.type().commands();
-        Command<?> copy = codec.decode(codec.encode(command)); // the caller may change its object after this call
+        byte[] encoded = codec.encode(command); // the caller may change its object after this call
         CompletableFuture<?> earlier = EARLIER.get();
+        Supplier<CompletableFuture<Outcome>> start = () -> submitInAnyOrder(codec.decode(encoded));
+        CompletableFuture<Outcome> result = earlier.isDone() ? start.get() : startAfter(earlier, encoded.length, start);
         // The change of threads keeps a long line of immediate failures from overflowing the stack.
-        CompletableFuture<Outcome> result = earlier.isDone()
-                ? submitInAnyOrder(copy)
-                : Futures.compose(earlier.thenApplyAsync(ended -> true), ended -> submitInAnyOrder(copy));
-        EARLIER.set(CompletableFuture.allOf(earlier, result).exceptionally(failure -> null));
+        EARLIER.set(CompletableFuture.allOf(earlier, result).exceptionallyAsync(failure -> null));
         return result;
+    }
+
+    private static CompletableFuture<Outcome> startAfter(
+            CompletableFuture<?> earlier, int commandBytes, Supplier<CompletableFuture<Outcome>> start) {
+        int bytes = commandBytes + BYTES_PER_CALL;
+        boolean isAdmitted = QUEUED_BYTES.tryAcquire(bytes);
+        if (!isAdmitted) {
+            throw new OverloadedException("The command was not run, because too many commands wait for earlier ones of"
+                    + " their threads. Wait for some results first.");
+        }
+        Futures.onEnd(earlier, () -> QUEUED_BYTES.release(bytes));
+        return Futures.compose(earlier.thenApply(ended -> true), ended -> start.get());
     }
 
     private static boolean isOfStore(Command<?> command) {

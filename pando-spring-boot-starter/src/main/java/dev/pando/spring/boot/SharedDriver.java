@@ -2,7 +2,6 @@ package dev.pando.spring.boot;
 
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import dev.pando.jdbc.PandoDriver;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.EmbeddedMember;
 import java.util.HashMap;
@@ -32,6 +31,6 @@ record SharedDriver(String url) {
     }
 
     void stop() {
-        PandoDriver.stop(url);
+        EmbeddedMember.of(DriverUrl.parse(url, new Properties())).stopAndDisown();
     }
 }

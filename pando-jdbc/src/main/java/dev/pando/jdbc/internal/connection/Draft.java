@@ -96,11 +96,13 @@ final class Draft implements Drafter {
 
     /** Returns the command that commits the transaction. Its changes are empty if all writes were undone. */
     DriverService.Commit finish(String owner, long keepMs) throws SQLException {
-        return onWriter(current -> new DriverService.Commit(owner, base, attempt.dateMs(), current.finish(), keepMs));
+        return onWriter(current -> new DriverService.Commit(
+                owner, base, attempt.dateMs(), current.finish(), replayTime().toMillis(), keepMs));
     }
 
-    Duration workTime() {
-        return Duration.ofNanos(workNanos);
+    /** Returns how long the leader and then this member may need to repeat the statements. */
+    Duration replayTime() {
+        return Duration.ofNanos(workNanos).multipliedBy(4);
     }
 
     private interface Work<T> {

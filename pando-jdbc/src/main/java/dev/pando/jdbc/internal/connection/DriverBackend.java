@@ -10,7 +10,7 @@ import dev.pando.sqlite.internal.transactional.HandlerScope;
 import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
-import java.sql.Types;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
 
 /**
  * Runs the statements of one connection, each in its {@link Transaction}. The JDBC layer of {@code pando-sqlite} calls
@@ -29,8 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class DriverBackend implements Backend {
     /** The pragmas that read a setting of this connection, which no snapshot has. */
-    private static final Pattern OWN_SETTING =
-            Pattern.compile("(?i)PRAGMA\\s+(?:\\w+\\.)?(foreign_keys|recursive_triggers|legacy_alter_table)\\s*;?");
+    private static final Pattern OWN_SETTING = Pattern.compile(
+            "(?i)PRAGMA\\s+(?:\\w+\\.)?(foreign_keys|recursive_triggers|legacy_alter_table|query_only|busy_timeout)\\s*;?");
+
+    /** A query that reads no table and calls no function, such as {@code SELECT 1}. */
+    private static final Pattern CONSTANT =
+            Pattern.compile("(?i)(SELECT|VALUES)\\s*\\(?\\s*(\\d+|'\\w*')\\s*\\)?(\\s+AS\\s+\\w+)?\\s*;?");
 
     private final Database database;
     private final ConnectionOptions options;
@@ -40,6 +45,14 @@ final class DriverBackend implements Backend {
     private int settings;
     private long lastRowId;
     private long changedRows;
+    private boolean isQueryOnly;
+
+    /** How long a statement without a timeout of its own waits for the write lock. */
+    private Duration busyTimeout;
+
+    /** How long the latest statement waits for it. */
+    private Duration lockTimeout;
+
     private boolean isReadOnly;
     private boolean isInTransaction;
 
@@ -60,6 +73,8 @@ final class DriverBackend implements Backend {
         this.onClose = onClose;
         this.hasForeignKeys = options.hasForeignKeys();
         this.settings = options.settings();
+        this.busyTimeout = options.busyTimeout();
+        this.lockTimeout = busyTimeout;
     }
 
     private interface Work<T extends @Nullable Object> {
@@ -91,12 +106,18 @@ final class DriverBackend implements Backend {
         isCancelled = false;
         if (isInTransaction) {
             Transaction current = openTransaction();
+            current.setLockTimeout(lockTimeout);
             if (!isReadOnly) {
                 current.lockForReads();
             }
             return work.run(current);
         }
+        return runAlone(work);
+    }
+
+    private <T extends @Nullable Object> T runAlone(Work<T> work) throws SQLException {
         Transaction alone = newTransaction();
+        alone.setLockTimeout(lockTimeout);
         try {
             T result = work.run(alone);
             alone.commit();
@@ -135,7 +156,14 @@ final class DriverBackend implements Backend {
     @Override
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
-        return run(current -> current.open(OwnTables.hideIn(statement.parsed.text()), values, maxRows));
+        String sql = OwnTables.hideIn(statement.parsed.text());
+        Work<Opened> query = current -> current.open(sql, values, maxRows);
+        // A pool tests its idle connections with such a query, and never ends that transaction.
+        return isInTransaction && !isStarted() && CONSTANT.matcher(sql).matches() ? runAlone(query) : run(query);
+    }
+
+    private boolean isStarted() {
+        return transaction != null && transaction.isStarted();
     }
 
     @Override
@@ -144,14 +172,42 @@ final class DriverBackend implements Backend {
         Matcher pragma = OWN_SETTING.matcher(statement.parsed.text());
         if (pragma.matches()) {
             String name = pragma.group(1).toLowerCase(Locale.ROOT);
-            boolean isOn = name.equals("foreign_keys")
-                    ? hasForeignKeys
-                    : Setting.valueOf(name.toUpperCase(Locale.ROOT)).isOnIn(settings);
-            Rows.Column column = new Rows.Column(name, "", Types.INTEGER, "INTEGER");
-            return new Rows(List.of(column), List.of(Collections.<@Nullable Object>singletonList(isOn ? 1L : 0L)));
+            Rows.Column column = Rows.Column.ofInteger(name.equals("busy_timeout") ? "timeout" : name);
+            return new Rows(List.of(column), List.of(Collections.<@Nullable Object>singletonList(valueOf(name))));
         }
         return run(current -> current.read(Step.reading(statement.parsed.text(), values, 0)))
                 .rows();
+    }
+
+    private long valueOf(String pragma) {
+        return switch (pragma) {
+            case "busy_timeout" -> busyTimeout.toMillis();
+            case "query_only" -> isQueryOnly ? 1 : 0;
+            case "foreign_keys" -> hasForeignKeys ? 1 : 0;
+            default -> Setting.valueOf(pragma.toUpperCase(Locale.ROOT)).isOnIn(settings) ? 1 : 0;
+        };
+    }
+
+    @Override
+    public void beforeStatement(ParsedSql statement, int timeoutSeconds) throws SQLException {
+        if (isQueryOnly && statement.isWrite()) {
+            throw new SQLException("attempt to write a readonly database", "25006", Codes.SQLITE_READONLY);
+        }
+        String argument = statement.argument();
+        if (statement.kind() == ParsedSql.Kind.IGNORED && argument.startsWith("QUERY_ONLY=")) {
+            isQueryOnly = argument.endsWith("1");
+        } else if (statement.kind() == ParsedSql.Kind.REPORT && argument.matches("BUSY_TIMEOUT=\\d{1,9}")) {
+            busyTimeout = Duration.ofMillis(Long.parseLong(argument.split("=", 2)[1]));
+        }
+        lockTimeout = timeoutSeconds == 0 ? busyTimeout : Duration.ofSeconds(timeoutSeconds);
+    }
+
+    @Override
+    public void lockForWriting() throws SQLException {
+        run(current -> {
+            current.lock();
+            return true;
+        });
     }
 
     @Override

@@ -62,10 +62,14 @@ final class Errors {
 
     /** Returns the error for a failure of the member or the cluster, in a call that commits nothing. */
     static SQLException unavailable(RuntimeException cause) {
+        return unavailable(String.valueOf(cause.getMessage()), cause);
+    }
+
+    static SQLException unavailable(String message, RuntimeException cause) {
         if (cause instanceof CommandRejectedException) {
             return new SQLTransactionRollbackException(cause.getMessage(), "40000", cause);
         }
-        return new SQLTransientConnectionException(cause.getMessage(), "08006", cause);
+        return new SQLTransientConnectionException(message, "08006", cause);
     }
 
     /** An application that retries after 40001 must not retry a commit that may have taken effect. */

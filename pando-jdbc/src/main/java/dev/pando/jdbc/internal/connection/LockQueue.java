@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
@@ -79,6 +80,7 @@ final class LockQueue {
          * @param outwaitsOthers whether the timeout applies only to the cluster's responses, and not to other holders
          */
         void hold(Duration timeout, boolean outwaitsOthers) throws SQLException {
+            cancellation = new CompletableFuture<>();
             while (true) {
                 try {
                     hold(timeout);
@@ -93,7 +95,6 @@ final class LockQueue {
 
         private void hold(Duration timeout) throws SQLException {
             thread = Thread.currentThread();
-            cancellation = new CompletableFuture<>();
             long endNanos = System.nanoTime() + timeout.toNanos();
             try {
                 if (!equals(current)) {
@@ -127,18 +128,21 @@ final class LockQueue {
         private boolean isGrantedWithinLease(long endNanos) throws SQLException {
             renewedNanos = System.nanoTime();
             DriverService.Turn turn = client.submit(request(), until(endNanos));
-            if (turn.isHolder()) {
+            if (turn.holder().equals(owner)) {
                 return true;
             }
             Duration leaseLeft = Duration.ofMillis(Math.max(1, turn.remainingMs()));
             Duration wait = Collections.min(List.of(leaseLeft, until(endNanos)));
-            return awaitChange(wait).equals(owner);
+            return awaitChange(turn.holder(), wait).equals(owner);
         }
 
-        /** Returns the holder once it is this process, or an empty string once another request is worthwhile. */
-        private String awaitChange(Duration wait) throws SQLException {
-            CompletableFuture<Optional<String>> change = client.awaitAsync(
-                    new DriverService.Holder(), holder -> holder.isEmpty() || holder.equals(owner), wait);
+        /** Returns the holder once it is this process, or once another request is worthwhile. */
+        private String awaitChange(String known, Duration wait) throws SQLException {
+            // A turn of the handlers has a shorter lease than the one for which this process waits.
+            Predicate<String> isNews = holder -> holder.isEmpty()
+                    || holder.equals(owner)
+                    || (WriteLock.areHandlers(holder) && !WriteLock.areHandlers(known));
+            CompletableFuture<Optional<String>> change = client.awaitAsync(new DriverService.Holder(), isNews, wait);
             try {
                 CompletableFuture.anyOf(change, cancellation).get();
                 return change.getNow(Optional.empty()).orElse("");
@@ -219,14 +223,13 @@ final class LockQueue {
 
     private void requireTime(long endNanos) throws SQLException {
         if (endNanos - System.nanoTime() <= 0) {
-            throw Errors.conflict(
-                    "The database is locked by a transaction on " + holdingMember() + ", and busy_timeout has passed.");
+            throw Errors.conflict("The database is locked by " + describeHolder() + ", and busy_timeout has passed.");
         }
     }
 
-    private String holdingMember() {
+    private String describeHolder() {
         String member = applied.get().holdingMember();
-        return member.isEmpty() ? "another member" : member;
+        return member.isEmpty() ? "other writers" : "a transaction on " + member;
     }
 
     private void requireTime(long endNanos, RaftException failure) throws SQLException {
@@ -235,7 +238,8 @@ final class LockQueue {
         if (isHeldByAnother) {
             requireTime(endNanos);
         }
-        throw Errors.unavailable(failure);
+        throw Errors.unavailable(
+                "The transaction changed nothing, because its member cannot reach a majority or has stopped.", failure);
     }
 
     private void awaitTurn(Claim claim, long endNanos) throws SQLException {

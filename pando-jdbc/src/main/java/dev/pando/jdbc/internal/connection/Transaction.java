@@ -31,6 +31,9 @@ final class Transaction {
 
     private boolean hasWritten;
 
+    /** How long the current statement waits for the write lock. */
+    private Duration lockTimeout;
+
     /** The failure that has rolled the transaction back; null if there is none. */
     private @Nullable SQLException failure;
 
@@ -44,6 +47,7 @@ final class Transaction {
         this.database = database;
         this.options = options;
         this.start = start;
+        this.lockTimeout = options.busyTimeout();
         this.isCancelled = isCancelled;
         this.claim = kept == null ? database.lock.new Claim() : kept;
         this.keepsLock = kept != null;
@@ -61,6 +65,21 @@ final class Transaction {
         isLocking = true;
     }
 
+    /** Takes the write lock now. */
+    void lock() throws SQLException {
+        lockForReads();
+        beforeStatement();
+    }
+
+    /** Returns whether a statement has read or written. */
+    boolean isStarted() {
+        return hasWritten || failure != null || reads.snapshot() != null;
+    }
+
+    void setLockTimeout(Duration timeout) {
+        lockTimeout = timeout;
+    }
+
     private void beforeStatement() throws SQLException {
         if (failure != null) {
             throw new SQLException(
@@ -76,7 +95,7 @@ final class Transaction {
     /** An application runs its transaction again after this error, so nothing of the first run may remain. */
     private void holdLock() throws SQLException {
         try {
-            claim.hold(options.busyTimeout(), /* outwaitsOthers= */ keepsLock);
+            claim.hold(lockTimeout, /* outwaitsOthers= */ keepsLock);
         } catch (SQLException e) {
             if (hasWritten || reads.snapshot() != null) {
                 failure = e;
@@ -227,17 +246,12 @@ final class Transaction {
     }
 
     private long keepMs() {
-        return keepsLock ? database.lock.lease.plus(replayTime()).toMillis() : 0;
-    }
-
-    /** Returns how long the leader and then this member may need to repeat the statements. */
-    private Duration replayTime() {
-        return draft.workTime().multipliedBy(4);
+        return keepsLock ? database.lock.lease.toMillis() : 0;
     }
 
     private boolean submit(DriverService.Commit commit) throws SQLException {
         try {
-            return database.client.submit(commit, options.busyTimeout().plus(replayTime()));
+            return database.client.submit(commit, options.busyTimeout().plus(draft.replayTime()));
         } catch (RuntimeException e) {
             throw Errors.ofCommit(e);
         }

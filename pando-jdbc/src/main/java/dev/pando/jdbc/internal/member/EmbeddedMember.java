@@ -31,8 +31,10 @@ public final class EmbeddedMember {
     /** The store that the member has opened last; null before the first. */
     private volatile @Nullable DriverStore store;
 
-    /** @param isOwned whether the application has started the member with options of its own */
-    private record Running(DriverUrl url, Member member, Database database, Thread shutdownHook, boolean isOwned) {}
+    /** Whether a connection must not start the member, because it would lack the application's options. Guarded. */
+    private boolean isOwned;
+
+    private record Running(DriverUrl url, Member member, Database database, Thread shutdownHook) {}
 
     private EmbeddedMember() {}
 
@@ -51,7 +53,7 @@ public final class EmbeddedMember {
         mutex.lockInterruptibly();
         try {
             current = running;
-            if (current != null && current.isOwned && current.member.closed().isDone()) {
+            if (isOwned && (current == null || current.member.closed().isDone())) {
                 throw new IllegalStateException("The member in " + url.directory() + " has stopped. It had the"
                         + " application's own options, so only PandoDriver.start() can start it again.");
             }
@@ -124,7 +126,8 @@ public final class EmbeddedMember {
             if (framework == null) {
                 Runtime.getRuntime().addShutdownHook(hook);
             }
-            Running started = new Running(url, member, database, hook, own != null);
+            Running started = new Running(url, member, database, hook);
+            isOwned = own != null;
             running = started;
             return started;
         } catch (RuntimeException | Error e) {
@@ -159,6 +162,17 @@ public final class EmbeddedMember {
             Thread.currentThread().interrupt();
         } finally {
             member.close();
+        }
+    }
+
+    /** Stops a member whose framework has closed its connections. A later connection may then start a plain one. */
+    public void stopAndDisown() {
+        mutex.lock();
+        try {
+            stop();
+            isOwned = false;
+        } finally {
+            mutex.unlock();
         }
     }
 

@@ -18,12 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class Decisions {
     private static final byte[] NO_CHANGES = {};
 
-    /** How long transactions wait for a caller that was locked out to submit its command again. */
-    private static final long COMMAND_LEASE_MS = 1_000;
-
-    /** A batch runs its deadlines before any request can take the lock from them, so they need no time. */
-    private static final long DEADLINE_LEASE_MS = 1;
-
     private final SharedWriter writer;
     private final boolean handlersHaveForeignKeys;
 
@@ -54,7 +48,7 @@ final class Decisions {
         }
         if (request instanceof DriverService.Lock wanted) {
             WriteLock next = lock.requestedBy(new WriteLock.Request(wanted.owner(), wanted.leaseMs()), nowMs);
-            return change(next, new DriverService.Turn(next.holder().equals(wanted.owner()), next.expiresMs() - nowMs));
+            return change(next, new DriverService.Turn(next.holder(), next.expiresMs() - nowMs));
         }
         return change(lock.without(((DriverService.Unlock) request).owner(), nowMs), null);
     }
@@ -82,9 +76,10 @@ final class Decisions {
         if (commit.base() != head || isLockedOut || !fitsBatch(new ChangesReader(commit.changes()).hasForeignKeys())) {
             return new SharedStore.Evaluated(false, NO_CHANGES);
         }
+        long appliedMs = nowMs + commit.replayMs(); // the next lease must not pass while the members apply this commit
         WriteLock next = commit.keepMs() > 0
-                ? lock.requestedBy(new WriteLock.Request(commit.owner(), commit.keepMs()), nowMs)
-                : lock.without(commit.owner(), nowMs);
+                ? lock.requestedBy(new WriteLock.Request(commit.owner(), commit.keepMs()), appliedMs)
+                : lock.without(commit.owner(), appliedMs);
         byte[] changes = new DriverChanges(next.encode(), commit.dateMs(), commit.changes()).encode();
         attempt.checkLimits(changes.length);
         writer.reserve().verify(attempt, commit.changes(), commit.dateMs());
@@ -101,9 +96,7 @@ final class Decisions {
         if (lock.isOpenToHandlers() && !fitsBatch(handlersHaveForeignKeys)) {
             return new SharedStore.Admission(1, NO_CHANGES);
         }
-        long leaseMs = session == 0 ? DEADLINE_LEASE_MS : COMMAND_LEASE_MS;
-        byte[] changes = change(lock.requestedByHandler(WriteLock.Request.ofHandler(session, leaseMs), nowMs), null)
-                .changes();
+        byte[] changes = change(lock.requestedByHandler(session, nowMs), null).changes();
         boolean mayRun = lock.isOpenToHandlers() && fitsBatch(handlersHaveForeignKeys);
         return new SharedStore.Admission(mayRun ? 0 : Math.max(1, lock.expiresMs() - nowMs), changes);
     }

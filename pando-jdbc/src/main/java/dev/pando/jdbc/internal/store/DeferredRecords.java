@@ -52,6 +52,7 @@ final class DeferredRecords implements Records {
         return unsaved.size() >= MAX_UNSAVED;
     }
 
+    /** Reserves the writer, which the store releases at the end of the batch. */
     void save() {
         if (!hasUnsaved()) {
             return;
@@ -66,7 +67,7 @@ final class DeferredRecords implements Records {
                 written.put(name, value);
             }
         }
-        writer.withoutDraft(() -> stored.write(written, deleted));
+        writer.reserve().records().write(written, deleted);
         unsaved.clear();
     }
 }

@@ -23,7 +23,7 @@ public final class DriverService {
     }
 
     /** @param remainingMs the rest of the holder's lease */
-    public record Turn(boolean isHolder, long remainingMs) {}
+    public record Turn(String holder, long remainingMs) {}
 
     /** Releases the write lock, or stops waiting for it. */
     public record Unlock(String owner) implements Command<Void>, SharedStore.Request {}
@@ -33,10 +33,11 @@ public final class DriverService {
      * lock.
      *
      * @param base the number of the last commit before the transaction
+     * @param replayMs how long the leader and then another member may need to repeat the statements
      * @param keepMs the lease with which the owner keeps the lock; 0 to release it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Commit(String owner, long base, long dateMs, byte[] changes, long keepMs)
+    public record Commit(String owner, long base, long dateMs, byte[] changes, long replayMs, long keepMs)
             implements Command<Boolean>, SharedStore.Request {}
 
     /** Returns {@link WriteLock#activeHolder}. The driver also uses it as a barrier. */

@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.store;
 import dev.pando.Codec;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
+import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -126,13 +128,21 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public <T> T inspect(Attempt attempt, Lookup<Connection, T> lookup) throws Exception {
-        return writer.reserve().inspect(attempt, lookup);
+        if (writer.isReserved()) {
+            return database.inspect(attempt, lookup);
+        }
+        // Every batch looks for the next deadline, and one that only renews the lock must leave the draft alone.
+        ConcurrentQueryable.Read<T> read = database.beginRead(lookup);
+        return AbandonableRun.current().withCleanup(() -> Objects.requireNonNull(read.run()), read::close);
     }
 
     @Override
     public void rollBack() {
         decisions = null;
-        writer.endEvaluation();
+        if (writer.isReserved()) {
+            database.rollBack();
+            writer.release();
+        }
     }
 
     // Applying
@@ -157,23 +167,21 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     private void applyCommit(byte[] statements, long dateMs) {
         hasCommit = true;
+        try {
+            writer.reserve().apply(statements, dateMs);
+        } catch (RuntimeException | Error e) {
+            writer.stopLending(); // the member halts, which the waiting transactions must learn
+            throw e;
+        }
         long next = head + 1;
-        writer.withoutDraft(() -> {
-            try {
-                database.apply(statements, dateMs);
-            } catch (RuntimeException | Error e) {
-                writer.stopLending(); // the member halts, and no draft may build on half a commit meanwhile
-                throw e;
-            }
-            head = next;
-        });
+        head = next;
         records.write(Map.of(HEAD, Codec.longs().encode(next)), List.of());
     }
 
     /** A batch that only changes the lock leaves the database and any draft alone. */
     @Override
     public void endBatch() {
-        if (hasCommit || records.isFull()) {
+        if (writer.isReserved() || records.isFull()) {
             save();
             hasCommit = false;
         }
@@ -182,11 +190,10 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     }
 
     private void save() {
-        writer.withoutDraft(() -> {
-            records.save();
-            database.endBatch();
-            snapshots.noteReloads(database.schemaReloads());
-        });
+        records.save();
+        writer.reserve().endBatch();
+        snapshots.noteReloads(database.schemaReloads());
+        writer.release();
     }
 
     @Override
@@ -214,7 +221,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<Connection, T> query) {
-        return writer.locked(() -> database.beginRead(query));
+        return database.beginRead(query);
     }
 
     @Override
@@ -227,7 +234,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         if (request.kind() == Browse.Kind.FILE) {
             return () -> exports.page(request);
         }
-        return writer.locked(() -> database.beginBrowse(request));
+        return database.beginBrowse(request);
     }
 
     @Override

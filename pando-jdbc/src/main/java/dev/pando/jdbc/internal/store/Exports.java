@@ -56,7 +56,7 @@ final class Exports {
         }
     }
 
-    private String begin() throws IOException, SQLException {
+    private synchronized String begin() throws IOException, SQLException {
         endIdle();
         if (open.size() >= MAX_OPEN) {
             throw new OverloadedException("This member already serves " + MAX_OPEN + " exports. Retry in a minute.");

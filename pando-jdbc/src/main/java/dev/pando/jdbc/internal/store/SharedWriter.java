@@ -25,8 +25,8 @@ public final class SharedWriter {
     private @Nullable Drafter drafter;
 
     /**
-     * Whether the leader's evaluation is in the connection. It cannot hold the mutex instead, because another thread
-     * ends the evaluation if a handler is abandoned. Changed under the mutex.
+     * Whether the state machine thread has a batch in the connection. It cannot hold the mutex instead, because another
+     * thread ends the batch if a handler is abandoned. Changed under the mutex.
      */
     private volatile boolean isReserved;
 
@@ -112,35 +112,29 @@ public final class SharedWriter {
         }
     }
 
-    void withoutDraft(Runnable work) {
-        locked(() -> {
-            dropDraft();
-            work.run();
-            return true;
-        });
-    }
-
     boolean isReserved() {
         return isReserved;
     }
 
-    /** Keeps application threads from the connection until {@link #endEvaluation}. */
+    /** Keeps application threads from the connection until {@link #release}. */
     RecordedDatabase reserve() {
         if (!isReserved) {
-            withoutDraft(() -> isReserved = true);
+            locked(() -> {
+                dropDraft();
+                isReserved = true;
+                return true;
+            });
         }
         return database;
     }
 
-    /** Rolls back what was evaluated. After a failure, the connection stays reserved until the store is closed. */
-    void endEvaluation() {
-        if (isReserved) {
-            withoutDraft(() -> {
-                database.rollBack();
-                isReserved = false;
-                isFree.signalAll();
-            });
-        }
+    /** After a failure, the connection stays reserved instead, so that no draft builds on half a commit. */
+    void release() {
+        locked(() -> {
+            isReserved = false;
+            isFree.signalAll();
+            return true;
+        });
     }
 
     /** Interrupts a running statement, and ends all loans. */

@@ -5,10 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The replicated state of the lock that lets one process write at a time. It only keeps transactions from failing: the
  * leader's check of each commit keeps them correct, whatever happens to the lock. Times are replicated. Immutable.
+ *
+ * <p>The service's handlers wait in the same queue. All that wait share one turn, during which any handler may run.
+ * That turn lasts until each waiting session has submitted a command again, or its lease has passed.
  *
  * @param queue the holder, and then the processes that wait, in the order of their requests
  * @param sinceMs when the holder received the lock
@@ -17,17 +22,29 @@ import java.util.StringJoiner;
 public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     static final WriteLock FREE = new WriteLock(List.of(), 0, 0);
 
-    /** Begins the owner of a turn of the service's handlers. Any handler may run during such a turn. */
     private static final String HANDLERS = "handlers ";
 
-    /** The expiry of a turn whose handler has run. Further handlers run until a transaction requests the lock. */
+    /** How long transactions wait for the callers that were locked out to submit their commands again. */
+    private static final long COMMAND_LEASE_MS = 1_000;
+
+    /** Further sessions use the turn without a place in the queue, because each effect holds the whole queue. */
+    private static final int MAX_WAITING_SESSIONS = 32;
+
+    /** The expiry of a turn that waits for no command. Handlers still run until a transaction requests the lock. */
     private static final long SERVED = 0;
+
+    /** Deadlines need no lease, because a batch runs them before any request can take the lock. */
+    private static final Request DEADLINES = new Request(HANDLERS + 0, 0);
 
     /** @param owner identifies one run of a member, or the session of a command that waits for its turn */
     public record Request(String owner, long leaseMs) {
-        static Request ofHandler(long session, long leaseMs) {
-            return new Request(HANDLERS + session, leaseMs);
+        private boolean isOfHandlers() {
+            return areHandlers(owner);
         }
+    }
+
+    public static boolean areHandlers(String owner) {
+        return owner.startsWith(HANDLERS);
     }
 
     /** Returns an empty string if the lock is free. */
@@ -41,7 +58,7 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     }
 
     boolean isOpenToHandlers() {
-        return queue.isEmpty() || holder().startsWith(HANDLERS);
+        return queue.isEmpty() || areHandlers(holder());
     }
 
     /** Returns the address of the member whose transaction has the lock, or an empty string. */
@@ -49,14 +66,24 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
         return isOpenToHandlers() ? "" : holder().split(" ", 2)[0];
     }
 
-    /** Queues a handler behind a transaction. If it can run now instead, it leaves the queue. */
-    WriteLock requestedByHandler(Request request, long nowMs) {
-        WriteLock current = isOpenToHandlers() ? this : requestedBy(request, nowMs);
+    /**
+     * Queues a handler behind a transaction. If it can run now instead, it leaves the queue.
+     *
+     * @param session the caller of a command; 0 for a deadline
+     */
+    WriteLock requestedByHandler(long session, long nowMs) {
+        Request request = session == 0 ? DEADLINES : new Request(HANDLERS + session, COMMAND_LEASE_MS);
+        WriteLock current = isOpenToHandlers() ? this : withoutExpired(nowMs);
         if (!current.isOpenToHandlers()) {
-            return current;
+            boolean isFull = current.select(Request::isOfHandlers).size() >= MAX_WAITING_SESSIONS;
+            return isFull ? current : current.adding(request, nowMs);
         }
-        boolean endsTurn = current.holder().equals(request.owner) && current.queue.size() > 1;
-        return endsTurn ? new WriteLock(current.queue, current.sinceMs, SERVED) : current.without(request.owner, nowMs);
+        if (current.select(Request::isOfHandlers).size() == current.queue.size()) {
+            return FREE;
+        }
+        List<Request> awaited =
+                current.select(other -> other.isOfHandlers() && other.leaseMs > 0 && !other.equals(request));
+        return current.handlersFirst(awaited, current.sinceMs, current.expiresMs);
     }
 
     /** Renews the holder's lease, or lets another process wait. That process first removes a holder that has expired. */
@@ -64,26 +91,57 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
         if (holder().equals(request.owner)) {
             return new WriteLock(queue, sinceMs, nowMs + request.leaseMs);
         }
-        WriteLock current = nowMs >= expiresMs ? without(holder(), nowMs) : this;
-        if (current.queue.stream().anyMatch(waiting -> waiting.owner.equals(request.owner))) {
-            return current;
+        return withoutExpired(nowMs).adding(request, nowMs);
+    }
+
+    private WriteLock withoutExpired(long nowMs) {
+        if (nowMs < expiresMs) {
+            return this;
         }
-        List<Request> longer = new ArrayList<>(current.queue);
+        return isOpenToHandlers()
+                ? grantedToFirst(select(request -> !request.isOfHandlers()), nowMs)
+                : without(holder(), nowMs);
+    }
+
+    private WriteLock adding(Request request, long nowMs) {
+        if (queue.stream().anyMatch(waiting -> waiting.owner.equals(request.owner))) {
+            return this;
+        }
+        List<Request> longer = new ArrayList<>(queue);
         longer.add(request);
-        return current.queue.isEmpty()
-                ? grantedToFirst(longer, nowMs)
-                : new WriteLock(longer, current.sinceMs, current.expiresMs);
+        return queue.isEmpty() ? grantedToFirst(longer, nowMs) : new WriteLock(longer, sinceMs, expiresMs);
     }
 
     /** Removes a process, whether it holds the lock or waits for it. */
     WriteLock without(String owner, long nowMs) {
-        List<Request> others =
-                queue.stream().filter(request -> !request.owner.equals(owner)).toList();
+        List<Request> others = select(request -> !request.owner.equals(owner));
         return holder().equals(owner) ? grantedToFirst(others, nowMs) : new WriteLock(others, sinceMs, expiresMs);
     }
 
     private static WriteLock grantedToFirst(List<Request> queue, long nowMs) {
-        return queue.isEmpty() ? FREE : new WriteLock(queue, nowMs, nowMs + queue.get(0).leaseMs);
+        if (queue.isEmpty()) {
+            return FREE;
+        }
+        WriteLock granted = new WriteLock(queue, nowMs, nowMs + queue.get(0).leaseMs);
+        if (!granted.isOpenToHandlers()) {
+            return granted;
+        }
+        List<Request> awaited = granted.select(request -> request.isOfHandlers() && request.leaseMs > 0);
+        return granted.handlersFirst(awaited, nowMs, nowMs + COMMAND_LEASE_MS);
+    }
+
+    /** Returns a turn of the handlers that waits for some sessions. */
+    private WriteLock handlersFirst(List<Request> awaited, long startMs, long endMs) {
+        List<Request> first = awaited.isEmpty() ? List.of(DEADLINES) : awaited;
+        List<Request> transactions = select(request -> !request.isOfHandlers());
+        return new WriteLock(
+                Stream.concat(first.stream(), transactions.stream()).toList(),
+                startMs,
+                awaited.isEmpty() ? SERVED : endMs);
+    }
+
+    private List<Request> select(Predicate<Request> condition) {
+        return queue.stream().filter(condition).toList();
     }
 
     byte[] encode() {

@@ -36,18 +36,37 @@ final class WriteLockTest {
     }
 
     @Test
-    void handlersGetATurnBetweenTransactionsAndKeepItOnlyUntilTheyHaveRun() {
-        WriteLock.Request command = WriteLock.Request.ofHandler(7, 1_000);
-        WriteLock waiting = request(request(WriteLock.FREE, "a", 0).requestedByHandler(command, 1), "b", 2);
-        WriteLock turn = waiting.without("a", 3);
-        WriteLock served = turn.requestedByHandler(command, 4);
+    void handlersShareOneTurnWhichEndsOnceAllHaveRun() {
+        WriteLock waiting = request(request(WriteLock.FREE, "a", 0).requestedByHandler(7, 1), "b", 2)
+                .requestedByHandler(8, 2);
+        WriteLock turn = waiting.without("a", 3).requestedByHandler(7, 4);
+        WriteLock served = turn.requestedByHandler(8, 4);
 
         assertThat(waiting.isOpenToHandlers()).isFalse();
         assertThat(request(turn, "b", 500).isOpenToHandlers()).isTrue();
-        assertThat(turn.requestedByHandler(WriteLock.Request.ofHandler(8, 1_000), 4))
-                .isEqualTo(turn);
+        assertThat(turn.requestedByHandler(9, 4)).isEqualTo(turn);
         assertThat(served.isOpenToHandlers()).isTrue();
         assertThat(served.activeHolder()).isEmpty();
         assertThat(request(served, "b", 5).holder()).isEqualTo("b");
+    }
+
+    @Test
+    void callersThatHaveGoneDelayATransactionByOneLeaseTogether() {
+        WriteLock lock = request(WriteLock.FREE, "a", 0);
+        for (long session = 1; session <= 1_000; session++) {
+            lock = lock.requestedByHandler(session, 1);
+        }
+
+        assertThat(lock.queue()).hasSizeLessThan(100);
+        assertThat(request(lock.without("a", 2), "b", 1_002).holder()).isEqualTo("b");
+    }
+
+    @Test
+    void deadlineThatIsNoLongerDueDelaysNoTransaction() {
+        WriteLock turn = request(request(WriteLock.FREE, "a", 0).requestedByHandler(0, 1), "b", 1)
+                .without("a", 2);
+
+        assertThat(turn.isOpenToHandlers()).isTrue();
+        assertThat(turn.activeHolder()).isEmpty();
     }
 }

@@ -124,6 +124,12 @@ public interface Backend {
     /** Called at the start of each JDBC call. */
     default void noteCall() {}
 
+    /** @param timeoutSeconds the statement's own timeout; 0 if it has none */
+    default void beforeStatement(ParsedSql statement, int timeoutSeconds) throws SQLException {}
+
+    /** Called after {@link #transactionBegun}, for {@code BEGIN IMMEDIATE} and {@code BEGIN EXCLUSIVE}. */
+    default void lockForWriting() throws SQLException {}
+
     default void hintReadOnly(boolean isReadOnly) {}
 
     default void setClientInfo(String name, @Nullable String value) {}

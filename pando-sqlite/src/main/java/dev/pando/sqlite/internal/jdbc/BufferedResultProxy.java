@@ -70,6 +70,8 @@ final class BufferedResultProxy extends ResultProxy {
             case "getTableName" -> rows.columns().get(index).table();
             case "getColumnType" -> rows.columns().get(index).type();
             case "getColumnTypeName" -> rows.columns().get(index).typeName();
+            case "getPrecision" -> rows.columns().get(index).precision();
+            case "getScale" -> rows.columns().get(index).scale();
             default -> ofValue;
         };
     }

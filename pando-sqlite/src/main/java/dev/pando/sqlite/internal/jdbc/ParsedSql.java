@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
  * One classified statement.
  *
  * @param text what SQLite compiles, which may be a replacement for the handler's SQL
- * @param argument the name of a savepoint or a setting, or a pragma's mask; otherwise empty
+ * @param argument the name of a savepoint or a setting, a pragma's mask, {@code IMMEDIATE} for a {@code BEGIN} that locks,
+ *     or {@code NAME=VALUE} for a pragma that only
+ *     Pando's driver honours; otherwise empty
  * @param names the words and quoted names in a write, and any table of FTS5 options that it changes, in upper case
  * @param objection why no handler may run the statement; null if it is allowed
  */

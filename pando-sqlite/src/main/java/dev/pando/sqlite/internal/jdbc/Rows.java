@@ -24,10 +24,14 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
     private static final int TEXT_BYTES = 48;
 
     /** The metadata that does not follow from a column's values. */
-    public record Column(String name, String table, int type, String typeName) {}
+    public record Column(String name, String table, int type, String typeName, int precision, int scale) {
+        public static Column ofInteger(String name) {
+            return new Column(name, "", java.sql.Types.INTEGER, "INTEGER", 0, 0);
+        }
+    }
 
     static Rows ofGeneratedKey(@Nullable Long key) {
-        Column column = new Column("last_insert_rowid()", "", java.sql.Types.INTEGER, "INTEGER");
+        Column column = Column.ofInteger("last_insert_rowid()");
         return new Rows(
                 List.of(column), key == null ? List.of() : List.of(Collections.<@Nullable Object>singletonList(key)));
     }
@@ -49,7 +53,9 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
                     metadata.getColumnName(i),
                     metadata.getTableName(i),
                     metadata.getColumnType(i),
-                    metadata.getColumnTypeName(i)));
+                    metadata.getColumnTypeName(i),
+                    sizeOf(metadata::getPrecision, i),
+                    sizeOf(metadata::getScale, i)));
         }
         List<List<@Nullable Object>> values = new ArrayList<>();
         long heldBytes = 0;
@@ -65,6 +71,19 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
             share.allocated(bytes);
         }
         return new Rows(columns, values);
+    }
+
+    private interface Size {
+        int of(int column) throws SQLException;
+    }
+
+    /** The driver parses the declared type, and fails on one such as {@code VARCHAR(MAX)}. */
+    private static int sizeOf(Size size, int column) throws SQLException {
+        try {
+            return size.of(column);
+        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+            return 0;
+        }
     }
 
     private static long bytesOf(List<@Nullable Object> row) {

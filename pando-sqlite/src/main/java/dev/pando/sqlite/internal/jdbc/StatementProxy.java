@@ -24,6 +24,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
     private @Nullable ResultProxy keys;
     private @Nullable Long generatedKey;
     private long updateCount = -1;
+    private int timeoutSeconds;
     private boolean isClosed;
 
     StatementProxy(ConnectionProxy connection, Statement options, Class<? extends Statement> type) {
@@ -74,6 +75,11 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
                 clearBatch();
                 yield null;
             }
+            case "setQueryTimeout" -> {
+                forward(options, method, arguments);
+                timeoutSeconds = (Integer) arguments[0];
+                yield null;
+            }
             default -> forward(options, method, arguments);
         };
     }
@@ -95,6 +101,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
     final long run(Compiled statement, List<@Nullable Object> values) throws SQLException {
         backend.checkLimits();
         clearResult();
+        backend.beforeStatement(statement.parsed, timeoutSeconds);
         long maxRows = options.getLargeMaxRows();
         if (statement.parsed.kind() == ParsedSql.Kind.SELECT) {
             Backend.Opened opened = backend.open(statement, values, maxRows);
@@ -125,7 +132,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             case SELECT, REPORT -> {
                 return new Backend.Result(backend.report(statement, values), 0);
             }
-            case BEGIN -> transaction.begin();
+            case BEGIN -> begin(transaction, /* isImmediate= */ !argument.isEmpty());
             case COMMIT -> transaction.commit();
             case ROLLBACK -> transaction.rollBack();
             case SAVEPOINT -> transaction.setSavepoint(argument);
@@ -145,6 +152,18 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             case IGNORED -> {}
         }
         return new Backend.Result(null, 0);
+    }
+
+    private void begin(LogicalTransaction transaction, boolean isImmediate) throws SQLException {
+        transaction.begin();
+        try {
+            if (isImmediate) {
+                backend.lockForWriting();
+            }
+        } catch (SQLException e) {
+            transaction.discard();
+            throw e;
+        }
     }
 
     final ResultSet requireResult() throws SQLException {

@@ -90,6 +90,15 @@ final class Pragmas {
             boolean isOn = ON.matcher(words.get(position + 2)).matches();
             return ParsedSql.withoutText(isOn ? Kind.KEYS_ON : Kind.KEYS_OFF, "");
         }
+        String assignment = name + "=" + words.get(position + 2);
+        if (name.equals("BUSY_TIMEOUT")) {
+            return ParsedSql.of(Kind.REPORT, "PRAGMA " + name, assignment);
+        }
+        if (name.equals("QUERY_ONLY")) {
+            return ParsedSql.withoutText(
+                    Kind.IGNORED,
+                    name + "=" + (ON.matcher(words.get(position + 2)).matches() ? 1 : 0));
+        }
         return ofSetting(name, !OFF.contains(words.get(position + 2)));
     }
 
@@ -116,7 +125,7 @@ final class Pragmas {
             return ParsedSql.withoutText(isOn ? Kind.SWITCH_ON : Kind.SWITCH_OFF, name);
         }
         if (ALWAYS_OFF.contains(name) && isOn) {
-            return ParsedSql.rejected("A handler cannot turn on PRAGMA " + name + ", because all handlers share the"
+            return ParsedSql.rejected("Pando cannot turn on PRAGMA " + name + ", because all transactions share one"
                     + " connection. Write the SQL so that it works without that setting.");
         }
         return ECHOED.contains(name) ? ParsedSql.of(Kind.REPORT, "PRAGMA " + name, "") : ParsedSql.ignored();

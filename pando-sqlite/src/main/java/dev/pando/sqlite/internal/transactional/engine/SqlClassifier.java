@@ -57,7 +57,11 @@ public final class SqlClassifier {
         List<String> tokens = parts.get(0).tokens();
         return switch (tokens.get(0)) {
             case "SELECT", "VALUES", "WITH", "INSERT", "REPLACE", "UPDATE", "DELETE" -> ofRows(text, tokens);
-            case "BEGIN" -> ParsedSql.of(Kind.BEGIN, text, "");
+            case "BEGIN" ->
+                ParsedSql.of(
+                        Kind.BEGIN,
+                        text,
+                        tokens.contains("IMMEDIATE") || tokens.contains("EXCLUSIVE") ? "IMMEDIATE" : "");
             case "COMMIT", "END" -> ParsedSql.of(Kind.COMMIT, text, "");
             case "ROLLBACK" ->
                 ParsedSql.of(tokens.contains("TO") ? Kind.ROLLBACK_TO : Kind.ROLLBACK, text, lastName(tokens));
