@@ -71,6 +71,7 @@ nav:
       - reference/halts.md
       - reference/divergence.md
       - reference/stores.md
+      - reference/tables.md
       - reference/sql.md
       - reference/migrations.md
       - reference/recipes.md

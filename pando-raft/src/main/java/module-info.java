@@ -63,6 +63,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.service to
             dev.pando.http,
+            dev.pando.jdbc,
+            dev.pando.spring.boot,
             dev.pando.rocksdb,
             dev.pando.sqlite,
             dev.pando.service,

@@ -19,6 +19,12 @@ module dev.pando.service {
     exports dev.pando.service.values to
             dev.pando.http;
 
+    opens dev.pando.service to
+            com.fasterxml.jackson.databind;
+    opens dev.pando.service.tables to
+            com.fasterxml.jackson.databind;
+    opens dev.pando.service.values to
+            com.fasterxml.jackson.databind;
     opens dev.pando.service.store to
             com.fasterxml.jackson.databind;
     opens dev.pando.service.tools to

@@ -50,6 +50,12 @@ public record Readiness(State state, String reason) {
          *
          * @since 0.4
          */
-        STUCK
+        STUCK,
+        /**
+         * The application's release cannot use the rows of a service's table. Other members list this one as stuck.
+         *
+         * @since 0.7
+         */
+        INCOMPATIBLE
     }
 }

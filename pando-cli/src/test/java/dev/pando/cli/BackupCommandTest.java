@@ -57,7 +57,7 @@ final class BackupCommandTest {
     void failedWriteIsReportedAndLeavesNoFile() {
         cluster.backupFailure = new IOException("no room");
         assertThat(cli.run("backup", "--via", "a:1", file())).isEqualTo(1);
-        assertThat(cli.err()).isEqualTo("pando backup: The backup could not be written to " + file() + ": no room\n");
+        assertThat(cli.err()).isEqualTo("pando backup: The file " + file() + " could not be written: no room\n");
         assertThat(dir).isEmptyDirectory();
     }
 

@@ -24,6 +24,9 @@ final class Cursor implements AutoCloseable {
     private static final long NO_LIMIT = 0;
     private static final long MAX_SKIP_LIMIT = 1 << 20;
 
+    /** A scan records a gap before this many of its keys, if it needs them. */
+    private static final int RECORDED_CROSSINGS = 1_024;
+
     private final RocksDB db;
     private final ColumnFamilyHandle family;
     private final Gaps gaps;
@@ -37,9 +40,12 @@ final class Cursor implements AutoCloseable {
     private @Nullable RocksIterator iterator;
 
     /**
-     * The most entries that a step may skip. It doubles whenever it is reached, so that a long scan repeats few steps.
+     * The most entries that a step may skip. After {@link #RECORDED_CROSSINGS}, it doubles whenever it is reached, so
+     * that a long scan repeats few steps.
      */
     private long skipLimit = 64;
+
+    private int crossings;
 
     Cursor(RocksDB db, ColumnFamilyHandle family, Gaps gaps, Version version, KeyRange range, boolean isAscending) {
         this.db = db;
@@ -61,7 +67,10 @@ final class Cursor implements AutoCloseable {
             if (!reachedSkipLimit) {
                 throw e;
             }
-            skipLimit = Math.min(2 * skipLimit, MAX_SKIP_LIMIT);
+            crossings++;
+            if (crossings > RECORDED_CROSSINGS) {
+                skipLimit = Math.min(2 * skipLimit, MAX_SKIP_LIMIT);
+            }
             entry = crossTombstones();
         }
         if (entry == null) {
@@ -80,7 +89,8 @@ final class Cursor implements AutoCloseable {
             if (remaining.isEmpty()) {
                 return null;
             }
-            return seek(remaining, skipLimit);
+            boolean isBetweenGaps = gaps.untilNext(remaining, isAscending).isOneKey();
+            return isBetweenGaps ? crossTombstones() : seek(remaining, skipLimit);
         }
         if (isAscending) {
             open.next();
@@ -97,7 +107,7 @@ final class Cursor implements AutoCloseable {
             KeyRange unknown = gaps.untilNext(remaining, isAscending);
             Map.Entry<byte[], byte[]> entry;
             try {
-                entry = seek(unknown, NO_LIMIT);
+                entry = unknown.isOneKey() ? get(unknown.from) : seek(unknown, NO_LIMIT);
             } finally {
                 close();
             }
@@ -111,6 +121,11 @@ final class Cursor implements AutoCloseable {
             skipGaps();
         }
         return null;
+    }
+
+    private Map.@Nullable Entry<byte[], byte[]> get(byte[] key) throws RocksDBException {
+        byte[] value = db.get(family, resources.add(new ReadOptions()).setSnapshot(version.snapshot()), key);
+        return value == null ? null : Map.entry(key.clone(), value);
     }
 
     private void skipGaps() {

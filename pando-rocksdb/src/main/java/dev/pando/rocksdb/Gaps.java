@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,10 @@ final class Gaps {
     private static final int PUT_BYTES = 48;
 
     /**
-     * After this many splits, a put keeps only the wider part of a gap. Otherwise a bulk load into one gap would create
-     * so many parts that they evict all other gaps.
+     * After this many splits since a scan has used a gap, a put keeps only the wider part. Otherwise a bulk load into one
+     * gap would create so many parts that they evict all other gaps.
      */
-    private static final int MAX_SPLITS = 4;
+    private static final int MAX_SPLITS = 4_096;
 
     /**
      * Adjacent gaps are merged only when a scan passes more than this many. A merged gap is as new as its newest part,
@@ -57,9 +58,21 @@ final class Gaps {
     private boolean keepsRecentPuts;
 
     /** A range without a key in any version from {@code since} on. */
-    private record Gap(KeyRange range, long since, int splits) {
+    private static final class Gap {
+        final KeyRange range;
+        final long since;
+
+        /** Counts the splits since the last use. The parts of a gap share it. */
+        AtomicInteger splits;
+
         Gap(KeyRange range, long since) {
-            this(range, since, 0);
+            this(range, since, new AtomicInteger());
+        }
+
+        Gap(KeyRange range, long since, AtomicInteger splits) {
+            this.range = range;
+            this.since = since;
+            this.splits = splits;
         }
     }
 
@@ -134,6 +147,7 @@ final class Gaps {
             }
             leastRecentFirst.remove(gap);
             leastRecentFirst.add(gap);
+            gap.splits = new AtomicInteger();
             passed.add(gap);
             rest = rest.after(gap.range, isAscending);
         }
@@ -158,7 +172,7 @@ final class Gaps {
     private void merge(List<Gap> adjacent, boolean isAscending) {
         KeyRange first = adjacent.get(0).range;
         KeyRange last = adjacent.get(adjacent.size() - 1).range;
-        long since = adjacent.stream().mapToLong(Gap::since).max().orElseThrow();
+        long since = adjacent.stream().mapToLong(gap -> gap.since).max().orElseThrow();
         adjacent.forEach(this::remove);
         KeyRange merged = isAscending ? new KeyRange(first.from, last.to) : new KeyRange(last.from, first.to);
         add(new Gap(merged, since));
@@ -173,14 +187,14 @@ final class Gaps {
         remove(gap);
         KeyRange below = gap.range.below(key);
         KeyRange above = gap.range.above(key);
-        if (gap.splits < MAX_SPLITS || below.isEmpty() || above.isEmpty()) {
-            int splits = Math.min(gap.splits + 1, MAX_SPLITS);
-            add(new Gap(below, gap.since, splits));
-            add(new Gap(above, gap.since, splits));
+        if (gap.splits.get() < MAX_SPLITS || below.isEmpty() || above.isEmpty()) {
+            gap.splits.updateAndGet(count -> Math.min(count + 1, MAX_SPLITS));
+            add(new Gap(below, gap.since, gap.splits));
+            add(new Gap(above, gap.since, gap.splits));
         } else {
             // The shorter the prefix that its bounds share, the more keys a range can hold.
             KeyRange wider = below.commonPrefixLength() <= above.commonPrefixLength() ? below : above;
-            add(new Gap(wider, gap.since, MAX_SPLITS));
+            add(new Gap(wider, gap.since, gap.splits));
         }
     }
 

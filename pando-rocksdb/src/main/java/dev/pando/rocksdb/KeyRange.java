@@ -50,6 +50,11 @@ final class KeyRange {
         return !endsAfter(from);
     }
 
+    /** Returns whether the range can hold only its first key. A put into a gap leaves such a range between the parts. */
+    boolean isOneKey() {
+        return to != null && to.length == from.length + 1 && Arrays.equals(to, successor(from));
+    }
+
     boolean endsAfter(byte[] key) {
         return to == null || Arrays.compareUnsigned(key, to) < 0;
     }

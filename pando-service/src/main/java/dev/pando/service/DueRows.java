@@ -34,7 +34,7 @@ record DueRows<W, V, K, T>(Table<K, T> table, Handlers.VoidContextHandler<W, Map
     @Override
     public void handle(W state, Due due, long nowMs, CommandContext context) throws Exception {
         TableWriter transaction = (TableWriter) state;
-        K key = table.keys().decode(Objects.requireNonNull(due.row()));
+        K key = transaction.open(table).keys().decode(Objects.requireNonNull(due.row()));
         T value = transaction.get(table, key).orElseThrow();
         transaction.remove(table, key);
         try {

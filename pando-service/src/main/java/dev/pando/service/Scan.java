@@ -70,6 +70,24 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
     /** Ends the scan after this many rows. */
     Scan<K, V> limit(int rows);
 
+    /**
+     * Keeps the rows whose key and value this release can decode. Only another release can have written the others.
+     *
+     * @since 0.7
+     */
+    default Scan<K, V> readable() {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+
+    /**
+     * Keeps the rows that {@link #readable} passes over, for {@link #count} or {@link Transaction#removeAll}.
+     *
+     * @since 0.7
+     */
+    default Scan<K, V> unreadable() {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+
     /** Returns a stream that reads each row when it is needed. */
     Stream<Map.Entry<K, V>> stream();
 

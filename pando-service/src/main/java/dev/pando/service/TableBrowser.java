@@ -47,7 +47,7 @@ record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {
             throw new IllegalArgumentException("The service has no such table. Its tables: "
                     + String.join(", ", new TreeSet<>(codecs.keySet())) + ".");
         }
-        byte[] prefix = codec.table().keys().encodeTypedPrefix(request.prefix());
+        byte[] prefix = codec.keys().encodeTypedPrefix(request.prefix());
         Iterator<Row> found = rows.scan(firstKey(request, prefix), KeyCodec.endOf(prefix), /* isDescending= */ false);
         RowPage page = new RowPage(List.of("key", "value"), request.limit());
         while (found.hasNext()) {

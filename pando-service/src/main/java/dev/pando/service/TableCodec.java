@@ -1,13 +1,29 @@
 package dev.pando.service;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.service.tables.KeyCodec;
+import dev.pando.service.tables.Row;
+import dev.pando.service.tables.StoredKey;
+import dev.pando.service.values.Property;
 import dev.pando.service.values.RowJson;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** A declared table with the encoding of its values, which depends on the service's mapper. Immutable. */
-record TableCodec<K, V>(Table<K, V> table, RowJson<V> values) {
+/**
+ * A declared table with the encodings of its rows, which depend on the service's mapper and on the table's recorded
+ * shape. Immutable.
+ *
+ * @param newNames see {@link RecordedShape#newNames}
+ * @param objection why this release must not use the table; null if it may
+ */
+record TableCodec<K, V>(
+        Table<K, V> table,
+        KeyCodec<K> keys,
+        RowJson<V> values,
+        Map<String, String> newNames,
+        @Nullable String objection) {
     /** @throws IllegalArgumentException if the mapper cannot write or read the values of a table */
     static Map<String, TableCodec<?, ?>> byName(List<Table<?, ?>> tables, ObjectMapper mapper) {
         Map<String, TableCodec<?, ?>> codecs = new HashMap<>();
@@ -17,7 +33,7 @@ record TableCodec<K, V>(Table<K, V> table, RowJson<V> values) {
 
     private static <K, V> TableCodec<K, V> of(Table<K, V> table, ObjectMapper mapper) {
         try {
-            return new TableCodec<>(table, new RowJson<>(table.valueType(), mapper));
+            return new TableCodec<>(table, table.keys(), new RowJson<>(table.valueType(), mapper), Map.of(), null);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Cannot store the values of " + table + ". " + e.getMessage(), e);
         }
@@ -25,12 +41,34 @@ record TableCodec<K, V>(Table<K, V> table, RowJson<V> values) {
 
     RowJson.Decoded<V> decode(byte[] key, byte[] value) {
         try {
-            return values.decode(value);
+            RowJson.Decoded<V> decoded = values.decode(value);
+            decoded.unknownFields().forEach(this::requireNotRenamed);
+            return decoded;
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException(
                     "This release cannot decode " + describe(key) + ". Deploy a release that can, or remove the row. "
                             + e.getMessage(),
                     e);
+        }
+    }
+
+    /** Without this check, the field would read as missing. */
+    private void requireNotRenamed(RowJson.Field unknown) {
+        String oldName = newNames.get(unknown.name());
+        if (oldName != null
+                && Property.readableOf(unknown.owner()).stream()
+                        .anyMatch(field -> field.name().equals(oldName))) {
+            throw new IllegalArgumentException("Another release has written its field " + oldName + " as "
+                    + unknown.name() + ". Annotate that field with @JsonAlias(\"" + unknown.name() + "\").");
+        }
+    }
+
+    boolean decodes(Row row) {
+        try {
+            RowJson.Decoded<V> unused = decode(row.key(), row.value());
+            return keys.decodes(row.key());
+        } catch (IllegalStateException e) {
+            return false;
         }
     }
 
@@ -45,6 +83,7 @@ record TableCodec<K, V>(Table<K, V> table, RowJson<V> values) {
     }
 
     private String describe(byte[] key) {
-        return "the row " + table.keys().decode(key) + " of " + table;
+        return "the row "
+                + (keys.decodes(key) ? keys.decode(key) : StoredKey.decode(key).value()) + " of " + table;
     }
 }

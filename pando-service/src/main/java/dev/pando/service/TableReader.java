@@ -1,16 +1,12 @@
 package dev.pando.service;
 
 import dev.pando.internal.limit.CallMemory;
-import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** The transaction of a query or of a deadline's lookup. It has no method that writes, so no cast can make it write. */
 class TableReader implements ReadTransaction {
@@ -23,19 +19,12 @@ class TableReader implements ReadTransaction {
     private final Runnable limits;
     private final Thread thread = Thread.currentThread();
 
-    /** The names of the tables that were seen to have no stored key, and so no key type to check. */
-    private final List<String> emptyTables = new ArrayList<>();
-
     private volatile boolean isEnded;
 
-    /**
-     * The tables of one open store.
-     *
-     * @param checked the names of the tables whose stored keys were seen to have the declared type; thread-safe
-     */
-    record Catalog(Map<String, TableCodec<?, ?>> codecs, Set<String> checked, CallMemory memory) {
-        Catalog(Map<String, TableCodec<?, ?>> codecs, Set<String> checked) {
-            this(codecs, checked, CallMemory.PROCESS);
+    /** The tables of one open store, by their names. */
+    record Catalog(Map<String, TableCodec<?, ?>> codecs, CallMemory memory) {
+        Catalog(Map<String, TableCodec<?, ?>> codecs) {
+            this(codecs, CallMemory.PROCESS);
         }
     }
 
@@ -52,8 +41,8 @@ class TableReader implements ReadTransaction {
         return base;
     }
 
-    /** Scans a range of one table's {@link #rows}. */
-    Iterator<Row> scanRows(Table<?, ?> table, byte[] lowest, byte[] end, boolean isDescending) {
+    /** Scans a range of the {@link #rows}. */
+    Iterator<Row> scanRows(byte[] lowest, byte[] end, boolean isDescending) {
         return rows().scan(lowest, end, isDescending);
     }
 
@@ -86,28 +75,16 @@ class TableReader implements ReadTransaction {
         if (codec == null || !codec.table().equals(table)) {
             throw Tables.notDeclared(table);
         }
-        if (!catalog.checked.contains(table.name()) && !emptyTables.contains(table.name())) {
-            checkKeyType(table);
+        if (codec.objection() != null) {
+            throw new IllegalStateException(codec.objection());
         }
         return (TableCodec<K, V>) codec;
-    }
-
-    /** After a change of the key's type, a get would miss every row, and a put would add a second one. */
-    private void checkKeyType(Table<?, ?> table) {
-        byte[] start = table.keys().start();
-        Iterator<Row> stored = base.scan(start, KeyCodec.endOf(start), /* isDescending= */ false);
-        if (stored.hasNext()) {
-            table.keys().checkParts(stored.next().key());
-            catalog.checked.add(table.name());
-        } else {
-            emptyTables.add(table.name());
-        }
     }
 
     @Override
     public final <K, V> Optional<V> get(Table<K, V> table, K key) {
         TableCodec<K, V> codec = open(table);
-        byte[] encodedKey = table.keys().encode(key);
+        byte[] encodedKey = codec.keys().encode(key);
         byte[] stored = rows().get(encodedKey);
         return stored == null ? Optional.empty() : Optional.of(decode(codec, encodedKey, stored));
     }

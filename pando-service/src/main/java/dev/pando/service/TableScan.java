@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
+import dev.pando.service.tables.RowIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -15,9 +16,11 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link Scan} as a range of encoded keys. */
 final class TableScan<K, V> implements Scan<K, V> {
@@ -35,6 +38,9 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     private final boolean isDescending;
     private final long maxRows;
+
+    /** Null if the scan keeps every row of its range. */
+    private final @Nullable Predicate<Row> filter;
 
     /** @param end exclusive */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -58,23 +64,25 @@ final class TableScan<K, V> implements Scan<K, V> {
             Range ascending,
             Range descending,
             boolean isDescending,
-            long maxRows) {
+            long maxRows,
+            @Nullable Predicate<Row> filter) {
         this.transaction = transaction;
         this.codec = codec;
         this.ascending = ascending;
         this.descending = descending;
         this.isDescending = isDescending;
         this.maxRows = maxRows;
+        this.filter = filter;
     }
 
     static <K, V> Scan<K, V> ofAll(TableReader transaction, TableCodec<K, V> codec) {
-        byte[] start = codec.table().keys().start();
+        byte[] start = codec.keys().start();
         Range all = new Range(start, KeyCodec.endOf(start));
-        return new TableScan<>(transaction, codec, all, all, /* isDescending= */ false, Long.MAX_VALUE);
+        return new TableScan<>(transaction, codec, all, all, /* isDescending= */ false, Long.MAX_VALUE, null);
     }
 
     private TableScan<K, V> within(Range ifAscending, Range ifDescending) {
-        return new TableScan<>(transaction, codec, ifAscending, ifDescending, isDescending, maxRows);
+        return new TableScan<>(transaction, codec, ifAscending, ifDescending, isDescending, maxRows, filter);
     }
 
     private TableScan<K, V> startingAt(byte[] bound) {
@@ -86,7 +94,7 @@ final class TableScan<K, V> implements Scan<K, V> {
     }
 
     private KeyCodec<K> keyCodec() {
-        return codec.table().keys();
+        return codec.keys();
     }
 
     private byte[] encode(Object first, Object... further) {
@@ -152,7 +160,7 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public Scan<K, V> descending() {
-        return new TableScan<>(transaction, codec, ascending, descending, /* isDescending= */ true, maxRows);
+        return new TableScan<>(transaction, codec, ascending, descending, /* isDescending= */ true, maxRows, filter);
     }
 
     @Override
@@ -160,15 +168,64 @@ final class TableScan<K, V> implements Scan<K, V> {
         if (rows < 0) {
             throw new IllegalArgumentException("A scan's limit must be 0 or more, but was " + rows + ".");
         }
-        return new TableScan<>(transaction, codec, ascending, descending, isDescending, Math.min(maxRows, rows));
+        return new TableScan<>(
+                transaction, codec, ascending, descending, isDescending, Math.min(maxRows, rows), filter);
+    }
+
+    @Override
+    public Scan<K, V> readable() {
+        return keeping(codec::decodes);
+    }
+
+    @Override
+    public Scan<K, V> unreadable() {
+        return keeping(row -> !codec.decodes(row));
+    }
+
+    private Scan<K, V> keeping(Predicate<Row> condition) {
+        return new TableScan<>(
+                transaction,
+                codec,
+                ascending,
+                descending,
+                isDescending,
+                maxRows,
+                filter == null ? condition : filter.and(condition));
+    }
+
+    boolean isOf(TableReader owner) {
+        return transaction.equals(owner);
+    }
+
+    Iterator<Row> encodedRows() {
+        return read(row -> row);
+    }
+
+    private Iterator<Row> rowsIn(Range range) {
+        Iterator<Row> all = transaction.scanRows(range.lowest, range.end, isDescending);
+        Predicate<Row> condition = filter;
+        if (condition == null) {
+            return all;
+        }
+        return new RowIterator() {
+            @Override
+            protected @Nullable Row advance() {
+                while (all.hasNext()) {
+                    transaction.requireUsable();
+                    Row row = all.next();
+                    if (condition.test(row)) {
+                        return row;
+                    }
+                }
+                return null;
+            }
+        };
     }
 
     private <T> Iterator<T> read(Function<Row, T> decoder) {
         transaction.requireUsable();
         Range range = isDescending ? descending : ascending;
-        Iterator<Row> rows = range.isEmpty()
-                ? Collections.emptyIterator()
-                : transaction.scanRows(codec.table(), range.lowest, range.end, isDescending);
+        Iterator<Row> rows = range.isEmpty() ? Collections.emptyIterator() : rowsIn(range);
         return new Iterator<>() {
             private long rowsLeft = maxRows;
 

@@ -11,7 +11,7 @@ import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.tables.Changes;
-import dev.pando.service.tables.EmptyRange;
+import dev.pando.service.tables.EmptyRanges;
 import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.RowStore;
@@ -24,15 +24,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store of a service with {@link Tables}. The leader keeps a batch's changes beside the applied rows, so an
  * evaluation never writes to the {@link RowStore}. Used on the state machine thread.
  */
 final class TableStore implements EffectStore<Transaction, ReadTransaction>, Browsable {
-    private final TableReader.Catalog catalog;
+    private final TableShapes shapes;
     private final RowStore applied;
+
+    private TableReader.Catalog catalog = new TableReader.Catalog(Map.of());
 
     /** The changes of the handlers that have succeeded in this batch. */
     private Tree evaluated = Tree.EMPTY;
@@ -41,11 +43,34 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     private long growthBytes;
 
     /** The rows of deadlines that those changes have removed. */
-    private EmptyRange handledDeadlines = new EmptyRange();
+    private EmptyRanges handledDeadlines = new EmptyRanges();
 
-    TableStore(Map<String, TableCodec<?, ?>> codecs, RowStore applied) {
-        this.catalog = new TableReader.Catalog(codecs, ConcurrentHashMap.newKeySet());
+    TableStore(TableShapes shapes, RowStore applied) {
+        this.shapes = shapes;
         this.applied = applied;
+        updateShapes();
+    }
+
+    private void updateShapes() {
+        if (shapes.needsUpdate()) {
+            Unchecked.call(() -> applied.inspect(rows -> {
+                shapes.update(rows);
+                return true;
+            }));
+            catalog = new TableReader.Catalog(shapes.codecs());
+        }
+    }
+
+    @Override
+    public @Nullable String objection() {
+        return shapes.objection();
+    }
+
+    @Override
+    public List<byte[]> upkeep() {
+        return shapes.toRecord().stream()
+                .map(row -> Changes.encode(List.of(row)))
+                .toList();
     }
 
     @Override
@@ -66,7 +91,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
         Tree more = evaluated;
         for (Row change : changes) {
             more = more.put(change.key(), change.value());
-            handledDeadlines.onWrite(change.key());
+            handledDeadlines.onWrite(change);
         }
         evaluated = more;
         growthBytes += finished.growthBytes();
@@ -88,13 +113,15 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     public void rollBack() {
         evaluated = Tree.EMPTY;
         growthBytes = 0;
-        handledDeadlines = new EmptyRange();
+        handledDeadlines = new EmptyRanges();
         applied.requireIntact();
     }
 
     @Override
     public void apply(byte[] changes, long dateMs) {
-        applied.write(Changes.decode(changes));
+        List<Row> rows = Changes.decode(changes);
+        applied.write(rows);
+        shapes.onApplied(rows);
     }
 
     @Override
@@ -110,11 +137,13 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     @Override
     public void endBatch() {
         applied.endBatch();
+        updateShapes();
     }
 
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<ReadTransaction, T> query) {
-        return applied.beginRead(rows -> run(new TableReader(catalog, rows, limitsOfQuery()), query));
+        TableReader.Catalog pinned = catalog;
+        return applied.beginRead(rows -> run(new TableReader(pinned, rows, limitsOfQuery()), query));
     }
 
     @Override
@@ -124,7 +153,8 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
 
     @Override
     public ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
-        return applied.beginRead(rows -> new TableBrowser(catalog.codecs()).browse(request, rows));
+        TableBrowser browser = new TableBrowser(catalog.codecs());
+        return applied.beginRead(rows -> browser.browse(request, rows));
     }
 
     private static Runnable limitsOfQuery() {

@@ -1,7 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.service.store.Attempt;
-import dev.pando.service.tables.EmptyRange;
+import dev.pando.service.tables.EmptyRanges;
 import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
@@ -9,10 +9,8 @@ import dev.pando.service.tables.Tree;
 import dev.pando.service.values.RowJson;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class TableWriter extends TableReader implements Transaction {
     private final Rows base;
     private final Attempt attempt;
-    private final Map<Table<?, ?>, EmptyRange> emptyRanges = new HashMap<>();
+    private final EmptyRanges emptyRanges = new EmptyRanges();
 
     /** The last change of each key. */
     private Tree changes = Tree.EMPTY;
@@ -48,8 +46,8 @@ final class TableWriter extends TableReader implements Transaction {
     }
 
     @Override
-    Iterator<Row> scanRows(Table<?, ?> table, byte[] lowest, byte[] end, boolean isDescending) {
-        return emptyRanges.computeIfAbsent(table, first -> new EmptyRange()).scan(rows(), lowest, end, isDescending);
+    Iterator<Row> scanRows(byte[] lowest, byte[] end, boolean isDescending) {
+        return emptyRanges.scan(new Overlay(base, changes), lowest, end, isDescending);
     }
 
     List<Row> changes() {
@@ -76,7 +74,7 @@ final class TableWriter extends TableReader implements Transaction {
     @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
         TableCodec<K, V> codec = open(table);
-        byte[] encodedKey = table.keys().encode(key);
+        byte[] encodedKey = codec.keys().encode(key);
         write(codec, encodedKey, rows().get(encodedKey), value);
     }
 
@@ -110,7 +108,7 @@ final class TableWriter extends TableReader implements Transaction {
 
     private <K, V> V updateOr(Table<K, V> table, K key, UnaryOperator<V> change, Supplier<V> ifAbsent) {
         TableCodec<K, V> codec = open(table);
-        byte[] encodedKey = table.keys().encode(key);
+        byte[] encodedKey = codec.keys().encode(key);
         Tree changesBefore = changes;
         byte[] stored = rows().get(encodedKey);
         V value = change.apply(stored == null ? ifAbsent.get() : decode(codec, encodedKey, stored));
@@ -121,8 +119,8 @@ final class TableWriter extends TableReader implements Transaction {
 
     @Override
     public <K> boolean remove(Table<K, ?> table, K key) {
-        open(table);
-        byte[] encodedKey = table.keys().encode(key);
+        TableCodec<K, ?> codec = open(table);
+        byte[] encodedKey = codec.keys().encode(key);
         byte[] stored = rows().get(encodedKey);
         if (stored == null) {
             return false;
@@ -131,13 +129,26 @@ final class TableWriter extends TableReader implements Transaction {
         return true;
     }
 
+    @Override
+    public long removeAll(Scan<?, ?> scan) {
+        if (!(scan instanceof TableScan<?, ?> own && own.isOf(this))) {
+            throw new IllegalArgumentException("The scan does not come from this transaction.");
+        }
+        long count = 0;
+        for (Iterator<Row> rows = own.encodedRows(); rows.hasNext(); count++) {
+            Row row = rows.next();
+            change(row.key(), row.value(), Row.DELETED);
+        }
+        return count;
+    }
+
     private void change(byte[] key, byte @Nullable [] stored, byte[] value) {
         Tree more = changes.put(key, value);
         attempt.checkLimits(more.dataBytes());
         long bytesBefore = stored == null ? 0 : key.length + stored.length;
         long bytesAfter = value.length == 0 ? 0 : key.length + value.length;
         changes = more;
-        emptyRanges.values().forEach(range -> range.onWrite(key));
+        emptyRanges.onWrite(new Row(key, value));
         growthBytes += bytesAfter - bytesBefore;
     }
 }

@@ -8,6 +8,7 @@ import dev.pando.service.store.StoreProvider;
 import dev.pando.service.tables.HeapBudget;
 import dev.pando.service.tables.HeapRows;
 import dev.pando.service.tables.RowStore;
+import dev.pando.service.values.JsonType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,7 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
 
     @Override
     public Object provider() {
-        return new Provider(Map.of());
+        return new Provider(Map.of(), JsonType.newMapper());
     }
 
     private RowStore openRows(MachineContext context) {
@@ -116,7 +117,10 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         /** Empty until {@link #withMapper}. */
         private final Map<String, TableCodec<?, ?>> codecs;
 
-        Provider(Map<String, TableCodec<?, ?>> codecs) {
+        private final ObjectMapper mapper;
+
+        Provider(Map<String, TableCodec<?, ?>> codecs, ObjectMapper mapper) {
+            this.mapper = mapper;
             this.codecs = codecs;
         }
 
@@ -125,8 +129,8 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         }
 
         @Override
-        public StoreProvider<Transaction, ReadTransaction> withMapper(ObjectMapper mapper) {
-            return new Provider(TableCodec.byName(tables, mapper));
+        public StoreProvider<Transaction, ReadTransaction> withMapper(ObjectMapper chosen) {
+            return new Provider(TableCodec.byName(tables, chosen), chosen);
         }
 
         @Override
@@ -136,7 +140,9 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
 
         @Override
         public EffectStore<Transaction, ReadTransaction> open(MachineContext context) {
-            return new TableStore(codecs, openRows(context));
+            RowStore rows = openRows(context);
+            context.closeIfFactoryFails(rows);
+            return new TableStore(new TableShapes(codecs.values(), mapper), rows);
         }
     }
 }

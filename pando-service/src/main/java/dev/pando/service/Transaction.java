@@ -14,6 +14,7 @@ public interface Transaction extends ReadTransaction {
     /**
      * Stores a copy of a value. If the key's row has fields that only another release knows, the row keeps them.
      *
+     * @throws IllegalArgumentException if the value would not be read back exactly. The message names the field
      * @throws IllegalStateException if the row cannot keep those fields, or does not decode. To replace such a row,
      *     {@link #remove} it first
      */
@@ -33,4 +34,13 @@ public interface Transaction extends ReadTransaction {
 
     /** Removes the row of a key, and returns whether there was one. */
     <K> boolean remove(Table<K, ?> table, K key);
+
+    /**
+     * Removes the rows of one of this transaction's scans without decoding them, and returns their number.
+     *
+     * @since 0.7
+     */
+    default long removeAll(Scan<?, ?> scan) {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
 }

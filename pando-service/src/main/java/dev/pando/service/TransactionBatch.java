@@ -51,9 +51,14 @@ final class TransactionBatch {
         }
         SharedStore.Admission admission = shared.admit(session, leader.basis().timeMs());
         if (admission.changes().length > 0) {
-            leader.addEffect(link(Effect.ofLock(leader.dateMs(), admission.changes())));
+            addOwn(Effect.LOCK, admission.changes());
         }
         return admission.waitMs();
+    }
+
+    /** Adds changes that the store has made without a handler. */
+    void addOwn(String name, byte[] changes) {
+        leader.addEffect(link(Effect.ofStore(name, leader.dateMs(), changes)));
     }
 
     /** Encodes the batch's next effect. */

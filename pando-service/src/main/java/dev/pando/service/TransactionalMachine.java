@@ -101,6 +101,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
             migrate(next);
             return false;
         }
+        for (byte[] changes : store.upkeep()) {
+            if (changes.length + Effect.MAX_OVERHEAD_BYTES <= basis.maxEffectBytes()) {
+                next.addOwn(Effect.UPKEEP, changes);
+            }
+        }
         deadlines.beginBatch(next);
         return true;
     }
@@ -279,6 +284,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     @Override
     boolean isOpenToHandlers() {
         return !(store instanceof SharedStore shared) || shared.isOpenToHandlers();
+    }
+
+    @Override
+    public @Nullable String objection() {
+        return store.objection();
     }
 
     @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.NotDoneException;
+import dev.pando.service.effects.Effect;
+import dev.pando.service.effects.EffectChain;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -86,7 +88,10 @@ final class DeadlineShareTest {
         List<Integer> sizes = new ArrayList<>();
         for (long dueMs = 0; dueMs == 0 && sizes.size() < 100; ) {
             dueMs = runBatch(machine, 0, 0);
-            sizes.add(leader.effects.size());
+            sizes.add((int) leader.effects.stream()
+                    .filter(effect ->
+                            EffectChain.decode(ByteBuffer.wrap(effect)).name().equals(Effect.DEADLINE))
+                    .count());
         }
         return sizes;
     }

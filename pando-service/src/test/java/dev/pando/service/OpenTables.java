@@ -24,6 +24,7 @@ final class OpenTables implements AutoCloseable, Attempt {
     long maxChangeBytes = Long.MAX_VALUE;
 
     private final Path root;
+    private List<OpenTables> members = new ArrayList<>(List.of(this));
     private final List<byte[]> batch = new ArrayList<>();
 
     /** @param isRestored whether the directory holds a checkpoint, which RocksDB then guards against changes */
@@ -52,6 +53,12 @@ final class OpenTables implements AutoCloseable, Attempt {
         context.isRestored.set(false);
     }
 
+    /** Records this release's shapes, as a leader does before its first batch. */
+    void lead() {
+        batch.addAll(store.upkeep());
+        commit();
+    }
+
     void evaluate(EffectStore.Update<Transaction> handler) throws Exception {
         batch.add(store.evaluate(this, handler));
     }
@@ -63,9 +70,22 @@ final class OpenTables implements AutoCloseable, Attempt {
 
     void commit() {
         store.rollBack();
-        batch.stream().filter(changes -> changes.length > 0).forEach(changes -> store.apply(changes, 0));
-        store.endBatch();
+        for (OpenTables member : members) {
+            batch.stream().filter(changes -> changes.length > 0).forEach(changes -> member.store.apply(changes, 0));
+            member.store.endBatch();
+        }
         batch.clear();
+    }
+
+    /** Starts another member of the same cluster, from this one's checkpoint. */
+    OpenTables addMember(Tables tables) throws Exception {
+        OpenTables added = new OpenTables(root, tables);
+        Path checkpoint = Files.createTempDirectory(root, "store");
+        store.checkpoint(checkpoint).call();
+        added.restartFrom(checkpoint, tables);
+        added.members = members;
+        members.add(added);
+        return added;
     }
 
     void run(EffectStore.Update<Transaction> handler) throws Exception {

@@ -10,7 +10,6 @@ import dev.pando.internal.limit.CallMemory;
 import dev.pando.service.tables.Tree;
 import dev.pando.service.values.JsonType;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -43,7 +42,7 @@ final class ScanMemoryTest {
 
     private TableReader begin() {
         var codecs = TableCodec.byName(List.of(TEXTS, CODES), JsonType.newMapper());
-        return new TableReader(new TableReader.Catalog(codecs, new HashSet<>(), memory), ROWS, () -> {});
+        return new TableReader(new TableReader.Catalog(codecs, memory), ROWS, () -> {});
     }
 
     @Test

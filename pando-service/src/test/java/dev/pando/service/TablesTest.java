@@ -19,8 +19,6 @@ import dev.pando.service.values.JsonType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -30,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,7 +126,7 @@ final class TablesTest {
         }
         CountingRows rows = new CountingRows(stored, new AtomicInteger());
         var codecs = TableCodec.byName(List.of(JOBS), JsonType.newMapper());
-        Transaction tx = new TableWriter(new TableReader.Catalog(codecs, new HashSet<>()), rows, tables);
+        Transaction tx = new TableWriter(new TableReader.Catalog(codecs), rows, tables);
         Scan<Integer, Job> scan = isDescending ? tx.scan(JOBS).descending() : tx.scan(JOBS);
 
         for (int i = 0; i < rowCount; i++) {
@@ -297,29 +294,6 @@ final class TablesTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> tables.read(tx -> tx.get(byText, "1")))
                 .withMessageContaining("keys of another type than String");
-    }
-
-    @Test
-    void transactionScansAnEmptyTableOnceForItsKeyType() {
-        AtomicInteger scans = new AtomicInteger();
-        Rows empty = new Rows() {
-            @Override
-            public byte @Nullable [] get(byte[] key) {
-                return null;
-            }
-
-            @Override
-            public Iterator<Row> scan(byte[] from, byte[] to, boolean isDescending) {
-                scans.incrementAndGet();
-                return Collections.emptyIterator();
-            }
-        };
-        var codecs = TableCodec.byName(List.of(NOTES), JsonType.newMapper());
-        Transaction tx = new TableWriter(new TableReader.Catalog(codecs, new HashSet<>()), empty, tables);
-
-        List.of("a", "b", "c").forEach(key -> tx.put(NOTES, key, ""));
-
-        assertThat(scans).hasValue(1);
     }
 
     @Test

@@ -28,11 +28,12 @@ final class TableMutants {
             Mutant.of(
                     "tables-changed-key-type-misses-rows",
                     "After a change of the key's type, a table seems empty.",
-                    SERVICE.edit("TableReader", "checkKeyType(table);", "")),
+                    SERVICE.edit("TableFit", "declared.keys().checkParts(first.key());", "")),
             Mutant.of(
                     "tables-scan-misses-an-own-write",
                     "A scan passes over a range into which its handler has written since the last scan.",
-                    SERVICE.edit("tables/EmptyRange", "if (contains(key)) {", "if (false) {")),
+                    SERVICE.edit(
+                            "tables/EmptyRanges", "range != null && isBelow(change.key(), range.getValue())", "false")),
             Mutant.of(
                     "tables-budget-blocks-deletions",
                     "Beyond its budget, a service cannot remove rows.",

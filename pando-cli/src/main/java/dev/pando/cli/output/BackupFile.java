@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -60,8 +61,8 @@ public final class BackupFile {
         try {
             return write(origin);
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.FAILED, "The backup could not be written to " + file + ": " + Failures.messageOf(e), e);
+            String reason = e instanceof NoSuchFileException ? "its directory does not exist" : Failures.messageOf(e);
+            throw new CommandException(ExitCode.FAILED, "The file " + file + " could not be written: " + reason, e);
         }
     }
 

@@ -39,7 +39,7 @@ final class HealthEndpoints {
             case NO_QUORUM ->
                 throw new ProblemException(
                         Problem.NO_LEADER, "This member cannot reach a leader that has a quorum. See /status.");
-            case DISK_UNWRITABLE, RESTORING, CATCHING_UP, STUCK ->
+            case DISK_UNWRITABLE, RESTORING, CATCHING_UP, STUCK, INCOMPATIBLE ->
                 throw new ProblemException(Problem.NOT_READY, readiness.reason());
         }
     }

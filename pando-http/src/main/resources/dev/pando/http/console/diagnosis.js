@@ -192,7 +192,7 @@ function haltedElsewhere(status, own, called) {
 const IMPAIRMENTS = new Map([
   ["disk-full", ["has a full disk", "Free space on its disk. It then catches up automatically."]],
   ["stalled", ["is storing no entries", "Check its disk and its network."]],
-  ["stuck", ["has stuck state machines", "Its log names the call that blocks, or the store that stalls its writes."]],
+  ["stuck", ["has stuck state machines", "Its log names the call that blocks, the store that stalls, or the table that its release cannot use."]],
   ["repairing", ["is repairing its data", "Keep the other members running until the repair is complete."]],
 ]);
 

@@ -22,7 +22,6 @@ class Bank {
     static ConfigurableApplicationContext start(String url, String... arguments) {
         SpringApplication application = new SpringApplication(Bank.class);
         application.setBannerMode(Banner.Mode.OFF);
-        application.setRegisterShutdownHook(false);
         application.setDefaultProperties(Map.of(
                 "spring.datasource.url",
                 url,

@@ -10,6 +10,8 @@ import dev.pando.testsupport.Sweep;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,6 +86,21 @@ final class ThreeProcessesTest {
         for (Instance instance : instances) {
             requireExactData(instance);
         }
+    }
+
+    @Test
+    void sigtermEndsAProcessThatWaitsForItsPeers() throws Exception {
+        try (ServerSocket peer = new ServerSocket()) {
+            peer.setReuseAddress(true);
+            peer.bind(new InetSocketAddress(
+                    "127.0.0.1", Integer.parseInt(peers.get(1).split(":", 2)[1])));
+            instances.add(new Instance(0, FIRST_RELEASE));
+            peer.accept().close();
+        }
+
+        instances.get(0).process.toHandle().destroy();
+
+        assertThat(instances.get(0).process.waitFor()).isNotZero();
     }
 
     private void killAndRestart(int victim, int afterTransfers, boolean wipes, String release) throws Exception {

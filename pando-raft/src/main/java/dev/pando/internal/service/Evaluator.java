@@ -90,4 +90,12 @@ public interface Evaluator<R> {
     default boolean holdsReads() {
         return false;
     }
+
+    /**
+     * Returns why the application's release does not fit the applied state; null if it does. The member keeps applying
+     * meanwhile, but is not ready. Called by any thread.
+     */
+    default @Nullable String objection() {
+        return null;
+    }
 }

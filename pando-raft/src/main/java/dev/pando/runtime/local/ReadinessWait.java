@@ -24,6 +24,9 @@ final class ReadinessWait {
             if (readiness.state() == Readiness.State.STOPPED) {
                 throw Failures.closed("The member is not ready. " + readiness.reason(), closer.stopCause());
             }
+            if (readiness.state() == Readiness.State.INCOMPATIBLE) {
+                throw new NotDoneException("The member is not ready. " + readiness.reason());
+            }
             long remainingNanos = timeoutNanos - (System.nanoTime() - startNanos);
             if (remainingNanos <= 0) {
                 throw new NotDoneException("The member was not ready within "

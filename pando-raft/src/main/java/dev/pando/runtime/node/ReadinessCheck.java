@@ -201,6 +201,10 @@ final class ReadinessCheck {
                     "This member is catching up: it has applied the log up to entry " + applied + " of "
                             + seen.requiredIndex + ".");
         }
+        Readiness incompatibility = machines == null ? null : machines.stuck().incompatibility();
+        if (incompatibility != null) {
+            return incompatibility;
+        }
         return isReplaying() && !isLastResort(seen) ? UNCONFIRMED : Readiness.READY;
     }
 

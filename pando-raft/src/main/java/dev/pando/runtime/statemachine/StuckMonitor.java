@@ -4,6 +4,7 @@ import dev.pando.Readiness;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.health.MachineHealth;
@@ -120,6 +121,19 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         return codec == null || codec.nanos() < limitNanos ? null : stuck(codec.describe());
     }
 
+    /** Returns a problem if the application's release does not fit a service's data; otherwise null. Called by any thread. */
+    public @Nullable Readiness incompatibility() {
+        for (HostedMachine<?, ?> hosted : machines.all()) {
+            String objection = hosted.machine() instanceof Evaluator<?> evaluator ? evaluator.objection() : null;
+            if (objection != null) {
+                return new Readiness(
+                        Readiness.State.INCOMPATIBLE,
+                        "Service '" + hosted.type().name() + "': " + objection);
+            }
+        }
+        return null;
+    }
+
     @Override
     public boolean wasRecentlySlow() {
         return slowUntilNanos - node.loop().nanoTime() > 0;
@@ -222,7 +236,16 @@ public final class StuckMonitor implements MachineHealth.Stuck {
             long stallSeconds = (sampledNanos - stallSinceNanos) / SECOND_NANOS;
             return stuck(stallDescription + " That began " + stallSeconds + " s ago.");
         }
-        return waitingNanos >= limitNanos ? diagnoseWait() : null;
+        if (waitingNanos >= limitNanos) {
+            return diagnoseWait();
+        }
+        // A replay passes through the data of earlier releases, which this one need not fit.
+        boolean isCurrent = node.hasAppliedOwnTerm() && runner.appliedIndex() >= node.appliedIndex();
+        return isCurrent || isIncompatible(problem) ? incompatibility() : null;
+    }
+
+    private static boolean isIncompatible(@Nullable Readiness known) {
+        return known != null && known.state() == Readiness.State.INCOMPATIBLE;
     }
 
     private Readiness diagnoseWait() {
@@ -245,6 +268,9 @@ public final class StuckMonitor implements MachineHealth.Stuck {
 
     private void publish(@Nullable Readiness next) {
         boolean wasStuck = problem != null && problem.state() == Readiness.State.STUCK;
+        if (next != null && isIncompatible(next) && !isIncompatible(problem)) {
+            events.failed("This member is not ready, so stop the rollout. " + next.reason(), null);
+        }
         problem = next;
         if (next == null && wasStuck) {
             node.log().warn("The state machines are no longer stuck.");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one run of a handler or a migration has done. {@code docs/internals/transactions.md} has the encoding.
  *
- * @param name the command's declared name, {@link #MIGRATION}, {@link #DEADLINE} or {@link #LOCK}
+ * @param name the command's declared name, or one of the names here
  * @param key the request key that the effect uses up
  * @param outcome JSON if the handler has {@link Ending#RETURNED}, and otherwise a message in UTF-8
  * @param changes in the store's format; empty if there are none
@@ -34,10 +34,13 @@ public record Effect(
     /** A change of the write lock for a handler, or the outcome of a command that must wait for that lock. */
     public static final String LOCK = "@lock";
 
+    /** The changes of {@link dev.pando.service.store.EffectStore#upkeep}. */
+    public static final String UPKEEP = "@upkeep";
+
     static final byte[] NOTHING = {};
 
     /** An effect's size is at most this, plus that of its outcome, wakes and changes. */
-    static final int MAX_OVERHEAD_BYTES = 192;
+    public static final int MAX_OVERHEAD_BYTES = 192;
 
     /** How a handler has ended. The log holds the ordinals. */
     public enum Ending {
@@ -49,9 +52,9 @@ public record Effect(
         FAILED
     }
 
-    /** Returns an effect that has no caller, and changes only the write lock. */
-    public static Effect ofLock(long dateMs, byte[] changes) {
-        return new Effect(LOCK, dateMs, null, Ending.RETURNED, NOTHING, List.of(), changes);
+    /** Returns an effect for which no handler has run. */
+    public static Effect ofStore(String name, long dateMs, byte[] changes) {
+        return new Effect(name, dateMs, null, Ending.RETURNED, NOTHING, List.of(), changes);
     }
 
     public boolean changesNothing() {

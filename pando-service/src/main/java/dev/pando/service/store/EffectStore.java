@@ -4,8 +4,10 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
 import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.internal.service.Evaluator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open store of a transactional service. The state machine thread uses it in two kinds of batches, which never
@@ -78,6 +80,16 @@ public interface EffectStore<W, V> extends OpenStore {
      * @throws EffectMismatchException if the changes give another result than on the leader
      */
     void apply(byte[] changes, long dateMs);
+
+    /** Returns the changes that the store itself needs before a batch. No handler's changes depend on them. */
+    default List<byte[]> upkeep() {
+        return List.of();
+    }
+
+    /** See {@link Evaluator#objection}. */
+    default @Nullable String objection() {
+        return null;
+    }
 
     /** See {@link Evaluator#hasCostlyReplay}. */
     default boolean hasCostlyReplay() {

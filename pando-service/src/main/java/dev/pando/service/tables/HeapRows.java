@@ -19,12 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps tables on the heap. Budgets limit only what a leader evaluates: committed changes are always applied. */
 public final class HeapRows implements RowStore {
+    private static final byte[] SHAPES = KeyShape.TABLE.start();
+
     private final HeapBudget rowBudget;
     private final HeapBudget keyBudget;
     private final Records recordView = new TreeRecords();
 
     private Tree rows = Tree.EMPTY;
     private Tree records = Tree.EMPTY;
+    private long shapeBytes;
 
     private HeapRows(HeapBudget rowBudget, HeapBudget keyBudget) {
         this.rowBudget = rowBudget;
@@ -65,12 +68,28 @@ public final class HeapRows implements RowStore {
         for (Row change : changes) {
             changed = change.isDeletion() ? changed.remove(change.key()) : changed.put(change.key(), change.value());
         }
-        replaceRows(changed);
+        replaceRows(changed, changes.stream().anyMatch(change -> KeyShape.TABLE.includes(change.key())));
     }
 
-    private void replaceRows(Tree changed) {
-        rowBudget.add(changed.dataBytes() - rows.dataBytes());
+    /** Returns the size of the rows, without the shapes, which the application has not stored. */
+    private long budgetedBytes() {
+        return rows.dataBytes() - shapeBytes;
+    }
+
+    private void replaceRows(Tree changed, boolean hasShapes) {
+        long before = budgetedBytes();
         rows = changed;
+        shapeBytes = hasShapes ? bytesOfShapes() : shapeBytes;
+        rowBudget.add(budgetedBytes() - before);
+    }
+
+    private long bytesOfShapes() {
+        long bytes = 0;
+        for (Iterator<Row> shapes = rows.scan(SHAPES, KeyCodec.endOf(SHAPES), /* isDescending= */ false);
+                shapes.hasNext(); ) {
+            bytes += shapes.next().bytes();
+        }
+        return bytes;
     }
 
     private void replaceRecords(Tree changed) {
@@ -85,7 +104,7 @@ public final class HeapRows implements RowStore {
                     ? "a quarter of the leader's heap, for all its services. Remove rows, raise the heap,"
                     : "which Tables.maxBytes() has set. Remove rows, raise that budget,";
             throw new QuotaExceededException(
-                    "The tables hold " + rows.dataBytes() + " bytes, and cannot grow any further. Their budget is "
+                    "The tables hold " + budgetedBytes() + " bytes, and cannot grow any further. Their budget is "
                             + rowBudget.maxBytes + " bytes, " + budget + " or use Tables.inRocksDb().");
         }
     }
@@ -100,7 +119,7 @@ public final class HeapRows implements RowStore {
 
     @Override
     public Optional<Usage> usage() {
-        long bytes = rows.dataBytes();
+        long bytes = budgetedBytes();
         return Optional.of(new Usage(bytes, Math.max(1, bytes + rowBudget.freeBytes()), rowBudget.isDefault));
     }
 
@@ -124,7 +143,7 @@ public final class HeapRows implements RowStore {
 
     @Override
     public void close() {
-        replaceRows(Tree.EMPTY);
+        replaceRows(Tree.EMPTY, /* hasShapes= */ true);
         replaceRecords(Tree.EMPTY);
     }
 

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the keys of one table. Each starts with the table's name and a zero byte. Immutable. */
@@ -21,11 +23,36 @@ public final class KeyCodec<K> {
 
     /** @throws IllegalArgumentException if a key cannot have that class */
     public KeyCodec(String table, Class<K> declared) {
+        this(table, declared, KeyType.of(declared));
+    }
+
+    private KeyCodec(String table, Class<K> declared, KeyType type) {
         this.table = table;
         this.declared = declared;
-        this.type = KeyType.of(declared);
-        this.parts = type.parts().toList();
+        this.type = type;
+        this.parts = type.scalars().map(KeyType.Scalar::part).toList();
         this.start = (table + '\0').getBytes(US_ASCII);
+    }
+
+    List<KeyType.Scalar> scalars() {
+        return type.scalars().toList();
+    }
+
+    /** See {@link KeyType#withTexts}. */
+    KeyCodec<K> withTexts(List<Map<Enum<?>, String>> texts) {
+        return new KeyCodec<>(table, declared, type.withTexts(texts.iterator()));
+    }
+
+    /** Returns the parts of a key that has passed {@link #checkParts}, without converting them. */
+    List<Object> partsOf(byte[] key) {
+        ByteBuffer in = ByteBuffer.wrap(key).position(start.length);
+        List<Object> values = new ArrayList<>();
+        parts.forEach(part -> values.add(part.read(in)));
+        return values;
+    }
+
+    public boolean includes(byte[] key) {
+        return key.length >= start.length && Arrays.equals(key, 0, start.length, start, 0, start.length);
     }
 
     /** Returns the prefix of all the table's keys. */
@@ -147,6 +174,15 @@ public final class KeyCodec<K> {
                         + ". The type of a key cannot change. Declare a table with a new name, and copy the rows to it.");
     }
 
+    public boolean decodes(byte[] key) {
+        try {
+            K unused = decode(key);
+            return true;
+        } catch (IllegalStateException e) {
+            return false;
+        }
+    }
+
     /** @throws IllegalStateException if the declared class cannot hold the key */
     @SuppressWarnings("unchecked") // Class.cast would reject a primitive class
     public K decode(byte[] key) {
@@ -155,7 +191,9 @@ public final class KeyCodec<K> {
             return (K) type.read(ByteBuffer.wrap(key).position(start.length));
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new IllegalStateException(
-                    "This release cannot decode a key of table '" + table + "': " + e.getMessage(), e);
+                    "This release cannot decode a key of table '" + table + "': " + e.getMessage()
+                            + " Pass over such rows with Scan.readable(), or remove them.",
+                    e);
         }
     }
 }

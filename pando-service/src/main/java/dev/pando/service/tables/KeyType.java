@@ -1,5 +1,7 @@
 package dev.pando.service.tables;
 
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import dev.pando.service.values.Property;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
@@ -13,7 +15,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,19 +34,22 @@ sealed interface KeyType {
 
     Object read(ByteBuffer in);
 
-    /** Returns the encodings of a value's parts, in order. */
-    Stream<KeyPart> parts();
+    /** Returns the types of a value's parts, in order. */
+    Stream<Scalar> scalars();
+
+    /** Returns a copy whose enums are stored as other texts. The iterator has an element for each of the {@link #scalars}. */
+    KeyType withTexts(Iterator<Map<Enum<?>, String>> texts);
 
     /** @throws IllegalArgumentException if a key cannot have that class */
     static KeyType of(Class<?> type) {
-        return of(type, Set.of());
+        return of("", type, Set.of());
     }
 
-    private static KeyType of(Class<?> declared, Set<Class<?>> enclosing) {
+    private static KeyType of(String name, Class<?> declared, Set<Class<?>> enclosing) {
         Class<?> type = MethodType.methodType(declared).wrap().returnType();
         KeyPart part = type.isEnum() ? KeyPart.TEXT : Scalar.PARTS.get(type);
         if (part != null) {
-            return new Scalar(type, part, Scalar.narrowingTo(type));
+            return new Scalar(name, type, part, Scalar.narrowingTo(type), Map.of());
         }
         List<Method> accessors = Composite.accessorsOf(type);
         if (accessors.isEmpty() || enclosing.contains(type)) {
@@ -51,9 +58,14 @@ sealed interface KeyType {
         }
         Set<Class<?>> path = new HashSet<>(enclosing);
         path.add(type);
-        List<KeyType> components = accessors.stream()
-                .map(accessor -> of(accessor.getReturnType(), path))
-                .toList();
+        List<Property> fields = Property.allOf(TypeFactory.defaultInstance().constructType(type));
+        List<KeyType> components = new ArrayList<>();
+        for (int i = 0; i < accessors.size(); i++) {
+            String own =
+                    i < fields.size() ? fields.get(i).name() : accessors.get(i).getName();
+            components.add(
+                    of(name.isEmpty() ? own : name + "." + own, accessors.get(i).getReturnType(), path));
+        }
         return new Composite(Composite.constructorOf(type, accessors), accessors, components);
     }
 
@@ -62,8 +74,13 @@ sealed interface KeyType {
         return new IllegalArgumentException("It has " + found + " in place of a " + expected.getSimpleName() + ".");
     }
 
-    /** @param narrowing converts what the part decodes to the type */
-    record Scalar(Class<?> type, KeyPart part, UnaryOperator<Object> narrowing) implements KeyType {
+    /**
+     * @param name the stored names of the components that lead to this part; empty if it is the whole key
+     * @param narrowing converts what the part decodes to the type
+     * @param texts how an enum's constants are stored; empty to store their names
+     */
+    record Scalar(String name, Class<?> type, KeyPart part, UnaryOperator<Object> narrowing, Map<Enum<?>, String> texts)
+            implements KeyType {
         private static final Map<Class<?>, KeyPart> PARTS = Map.ofEntries(
                 Map.entry(String.class, KeyPart.TEXT),
                 Map.entry(Byte.class, KeyPart.INTEGER),
@@ -84,8 +101,15 @@ sealed interface KeyType {
                 Byte.class, value -> BigInteger.valueOf((Long) value).byteValueExact(),
                 Short.class, value -> BigInteger.valueOf((Long) value).shortValueExact(),
                 Integer.class, value -> Math.toIntExact((Long) value),
-                Float.class, value -> ((Double) value).floatValue(),
+                Float.class, value -> exactFloat((Double) value),
                 BigInteger.class, value -> ((BigDecimal) value).toBigIntegerExact());
+
+        private static float exactFloat(double value) {
+            if (Double.compare((float) value, value) != 0) {
+                throw new ArithmeticException(value + " is not a float");
+            }
+            return (float) value;
+        }
 
         @SuppressWarnings({"unchecked", "rawtypes"}) // the class is an enum
         private static UnaryOperator<Object> narrowingTo(Class<?> type) {
@@ -100,7 +124,7 @@ sealed interface KeyType {
             if (value == null || !accepts(value)) {
                 throw mismatch(type, value);
             }
-            part.write(value instanceof Enum<?> constant ? constant.name() : value, out);
+            part.write(value instanceof Enum<?> constant ? texts.getOrDefault(constant, constant.name()) : value, out);
         }
 
         /** A prefix may give an {@code int} for a {@code long}, because both have one encoding. */
@@ -114,8 +138,22 @@ sealed interface KeyType {
         }
 
         @Override
-        public Stream<KeyPart> parts() {
-            return Stream.of(part);
+        public Stream<Scalar> scalars() {
+            return Stream.of(this);
+        }
+
+        @Override
+        public KeyType withTexts(Iterator<Map<Enum<?>, String>> all) {
+            Map<Enum<?>, String> own = all.next();
+            if (own.isEmpty()) {
+                return this;
+            }
+            Map<Object, Enum<?>> constants = new HashMap<>();
+            own.forEach((constant, text) -> constants.put(text, constant));
+            UnaryOperator<Object> lookup = text -> Optional.<Object>ofNullable(constants.get(text))
+                    .orElseThrow(() ->
+                            new IllegalArgumentException(type.getSimpleName() + " has no constant " + text + "."));
+            return new Scalar(name, type, part, lookup, own);
         }
     }
 
@@ -199,8 +237,15 @@ sealed interface KeyType {
         }
 
         @Override
-        public Stream<KeyPart> parts() {
-            return components.stream().flatMap(KeyType::parts);
+        public Stream<Scalar> scalars() {
+            return components.stream().flatMap(KeyType::scalars);
+        }
+
+        @Override
+        public KeyType withTexts(Iterator<Map<Enum<?>, String>> texts) {
+            List<KeyType> changed = new ArrayList<>();
+            components.forEach(component -> changed.add(component.withTexts(texts)));
+            return new Composite(constructor, accessors, changed);
         }
 
         private static IllegalArgumentException failure(ReflectiveOperationException e) {

@@ -46,7 +46,7 @@ public record Overlay(Rows base, Tree changes) implements Rows {
         }
 
         @Override
-        @Nullable Row advance() {
+        protected @Nullable Row advance() {
             while (nextChanged != null) {
                 Row change = nextChanged;
                 int order = nextStored == null ? 1 : compare(nextStored, change);

@@ -5,12 +5,12 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** An iterator that finds each row only when it is needed. */
-abstract class RowIterator implements Iterator<Row> {
+public abstract class RowIterator implements Iterator<Row> {
     /** The row that {@link #next} returns; null until it was looked for, and at the end. */
     private @Nullable Row found;
 
     /** Returns the next row. At the end, it returns null at each call. */
-    abstract @Nullable Row advance();
+    protected abstract @Nullable Row advance();
 
     @Override
     public final boolean hasNext() {

@@ -79,7 +79,7 @@ public final class Tree implements Rows {
         }
 
         @Override
-        @Nullable Row advance() {
+        protected @Nullable Row advance() {
             while (!inLeaf.hasNext() && !pending.isEmpty()) {
                 Node node = pending.pop();
                 if (node instanceof Branch branch) {

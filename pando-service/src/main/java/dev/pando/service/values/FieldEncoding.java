@@ -31,11 +31,18 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Date;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,19 +57,34 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class FieldEncoding extends SimpleModule {
     private final ObjectMapper original;
-    private final boolean addsFields;
+    private final Added added;
     private final Map<Class<?>, Changes> byClass = new HashMap<>();
+
+    /** The types of added fields that have yet to be inspected. */
+    private final Deque<JavaType> hiddenTypes = new ArrayDeque<>();
+
+    /** Which of the fields that the mapper would lose are added. */
+    enum Added {
+        /** Writes only properties that the original mapper can read. */
+        NONE,
+        /** Those that the class's constructor or callers can use. */
+        EXPOSED,
+        /** Also the private ones that hold data. */
+        ALL
+    }
 
     private record Changes(Set<String> computed, Set<Field> lost) {
         static final Changes NONE = new Changes(Set.of(), Set.of());
     }
 
-    /** @param addsFields false to write only properties that the original mapper can read */
-    FieldEncoding(JavaType root, ObjectMapper original, boolean addsFields) {
+    FieldEncoding(JavaType root, ObjectMapper original, Added added) {
         super("pando-field-encoding");
         this.original = original;
-        this.addsFields = addsFields;
+        this.added = added;
         visit(root);
+        while (!hiddenTypes.isEmpty()) {
+            visit(original.constructType(PlainTypes.of(hiddenTypes.remove())));
+        }
         setSerializerModifier(new BeanSerializerModifier() {
             @Override
             public List<BeanPropertyWriter> changeProperties(
@@ -100,7 +122,7 @@ final class FieldEncoding extends SimpleModule {
         context.appendAnnotationIntrospector(new NopAnnotationIntrospector() {
             @Override
             public @Nullable PropertyName findNameForSerialization(Annotated member) {
-                boolean isAdded = addsFields && member instanceof AnnotatedField field && isLost(field);
+                boolean isAdded = added != Added.NONE && member instanceof AnnotatedField field && isLost(field);
                 return isAdded ? PropertyName.USE_DEFAULT : null;
             }
 
@@ -200,8 +222,43 @@ final class FieldEncoding extends SimpleModule {
             }
         }
         Predicate<Property> isLost = mayWriteAllFields ? isParameter : isParameter.or(FieldEncoding::isExposed);
-        return new Changes(
-                computed, unwritten.stream().filter(isLost).map(Property::field).collect(Collectors.toSet()));
+        List<Property> lost = unwritten.stream()
+                .filter(added == Added.ALL ? isLost.or(this::holdsData) : isLost)
+                .toList();
+        if (added == Added.ALL) {
+            hiddenTypes.addAll(lost.stream().map(Property::type).toList());
+        }
+        return new Changes(computed, lost.stream().map(Property::field).collect(Collectors.toSet()));
+    }
+
+    /** Leaves out a lock, a logger or a function, and anything else that the default mapper could not store. */
+    private boolean holdsData(Property field) {
+        boolean hasOnlyData = Types.partsWithFieldsOf(field.type()).stream().allMatch(FieldEncoding::isData);
+        if (!hasOnlyData) {
+            return false;
+        }
+        try {
+            ObjectMapper unused = JsonType.complete(field.type(), JsonType.newMapper());
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private static boolean isData(Class<?> type) {
+        if (Types.isScalar(type) || type.isArray() || !Types.isOfJdk(type)) {
+            return !Types.isOpen(type) || type.isPrimitive();
+        }
+        return Stream.of(
+                        Collection.class,
+                        Map.class,
+                        Optional.class,
+                        Number.class,
+                        Date.class,
+                        BitSet.class,
+                        CharSequence.class,
+                        AtomicBoolean.class)
+                .anyMatch(data -> data.isAssignableFrom(type));
     }
 
     /** A private field without an accessor may be a cache or a secret, which the mapper has always left out. */

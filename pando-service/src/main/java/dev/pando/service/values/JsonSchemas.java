@@ -23,7 +23,6 @@ import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -276,7 +275,7 @@ public final class JsonSchemas {
         ObjectNode mapping = schema.putObject("discriminator")
                 .put("propertyName", tagging.getPropertyName())
                 .putObject("mapping");
-        for (Class<?> found : casesOf(type.getRawClass()).toList()) {
+        for (Class<?> found : Types.casesOf(type.getRawClass()).toList()) {
             if (found.isEnum()) {
                 return NODES.objectNode(); // an enum's constant has no property for the tag
             }
@@ -286,15 +285,6 @@ public final class JsonSchemas {
             mapping.put(tag.name, reference.path("$ref").asText());
         }
         return schema;
-    }
-
-    private static Stream<Class<?>> casesOf(Class<?> type) {
-        boolean hasCases = type.isSealed() && !type.isEnum();
-        Stream<Class<?>> own =
-                Modifier.isAbstract(type.getModifiers()) && !type.isEnum() ? Stream.empty() : Stream.of(type);
-        return hasCases
-                ? Stream.concat(own, Stream.of(type.getPermittedSubclasses()).flatMap(JsonSchemas::casesOf))
-                : own;
     }
 
     private ObjectNode ofProperties(JavaType type, ObjectMapper mapper, BeanSerializerBase bean, @Nullable Tag tag) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the values of one declared type as JSON. Thread-safe. */
 public final class JsonType {
+    private static final String OWN_MODULE = "pando-ordered-sets";
+
     private final JavaType type;
     private final String name;
     private final ObjectMapper complete;
@@ -59,8 +61,12 @@ public final class JsonType {
                 .setVisibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
                 .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
                 .setVisibility(PropertyAccessor.SETTER, JsonAutoDetect.Visibility.NONE)
-                .registerModule(
-                        new SimpleModule("pando-ordered-sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class));
+                .registerModule(new SimpleModule(OWN_MODULE).addAbstractTypeMapping(Set.class, LinkedHashSet.class));
+    }
+
+    /** Returns whether a mapper comes from {@link #newMapper}, and not from the application. */
+    static boolean isDefault(ObjectMapper mapper) {
+        return mapper.getRegisteredModuleIds().contains(OWN_MODULE);
     }
 
     /** Returns a factory that can read every string and number that it writes, and leaves streams open. */
@@ -102,13 +108,16 @@ public final class JsonType {
 
     /** Returns a complete mapper that decodes a type's values as they were before they were encoded. */
     static ObjectMapper exact(JavaType type, ObjectMapper mapper) {
+        return exact(type, mapper, FieldEncoding.Added.EXPOSED);
+    }
+
+    static ObjectMapper exact(JavaType type, ObjectMapper mapper, FieldEncoding.Added fields) {
         ObjectMapper original = complete(type, mapper);
         if (Types.isScalar(type.getRawClass())) {
             return original;
         }
         ObjectMapper ofFields = keepingOrder(mapper)
-                .registerModule(new FieldEncoding(
-                        original.constructType(PlainTypes.of(type)), original, /* addsFields= */ true));
+                .registerModule(new FieldEncoding(original.constructType(PlainTypes.of(type)), original, fields));
         return complete(type, ofFields).copy().registerModule(new ExactDecoding());
     }
 

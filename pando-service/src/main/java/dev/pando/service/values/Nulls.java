@@ -33,7 +33,7 @@ public final class Nulls {
     private Nulls() {}
 
     /** Accepts any annotation named {@code Nullable}, on the field or anywhere in its type. */
-    private static boolean isMarked(Field field) {
+    static boolean isMarked(Field field) {
         String annotations = field.getAnnotatedType() + Arrays.toString(field.getAnnotations());
         return annotations.contains("Nullable(");
     }

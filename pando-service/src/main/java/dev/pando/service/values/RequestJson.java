@@ -34,7 +34,8 @@ public final class RequestJson {
         JavaType type = mapper.constructType(request);
         ObjectMapper own = omittingAbsentComponents(type, mapper);
         ObjectMapper complete = JsonType.complete(type, own);
-        FieldEncoding reduction = new FieldEncoding(complete.constructType(request), complete, /* addsFields= */ false);
+        FieldEncoding reduction =
+                new FieldEncoding(complete.constructType(request), complete, FieldEncoding.Added.NONE);
         this.exact = JsonType.ofRequest(type, JsonType.exact(type, own));
         this.original = JsonType.ofRequest(type, complete);
         this.decodedSize = DecodedSize.of(type);

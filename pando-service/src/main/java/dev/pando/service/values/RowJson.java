@@ -1,6 +1,5 @@
 package dev.pando.service.values;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -8,7 +7,6 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,24 +15,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the values of a table as JSON, and keeps the fields that only another release knows. Thread-safe.
+ * Writes and reads the values of a table as JSON. It stores a value exactly or fails, and keeps the fields that only another release knows. Thread-safe.
  */
 public final class RowJson<V> {
     /** Holds the unknown fields while this thread decodes. An attribute would cost a reader for each row. */
     private static final ThreadLocal<@Nullable List<Field>> UNKNOWN = new ThreadLocal<>();
 
+    /** How many values of a certain type are compared with their copies. Only that shows what its constructors do. */
+    private static final int TRIED_VALUES = 16;
+
     private final Class<V> type;
-    private final JsonType json;
+    private final RowMappers mappers;
+    private final JsonType usual;
+    private final JsonType full;
     private final ObjectReader reader;
+    private final ValueComparison comparison;
     private final DecodedSize decodedSize;
 
-    /** Whether every value that can be encoded can also be decoded. */
-    private final boolean isPlainData;
+    /** See {@link CertainTypes}. */
+    private final boolean isCertain;
+
+    private final AtomicInteger triedValues = new AtomicInteger();
 
     /** A field in the JSON of an object, and the class to which that object was decoded. */
     public record Field(Class<?> owner, String name) {}
@@ -45,20 +51,19 @@ public final class RowJson<V> {
     /** @throws IllegalArgumentException if the mapper cannot write or read a part of the type */
     public RowJson(Class<V> type, ObjectMapper mapper) {
         JavaType declared = mapper.constructType(type);
-        ObjectMapper own = RequestJson.omittingAbsentComponents(declared, mapper)
-                .disable(SerializationFeature.INDENT_OUTPUT)
-                .registerModule(new NeverIgnoring());
-        writeNullsOfKotlinRecords(declared, own);
-        ObjectMapper exact = JsonType.exact(declared, own);
         this.type = type;
-        this.json = JsonType.ofRequest(declared, exact);
-        this.reader = exact.readerFor(type)
+        this.isCertain = JsonType.isDefault(mapper) && CertainTypes.includes(declared);
+        this.mappers = RowMappers.of(declared, mapper, isCertain);
+        this.usual = JsonType.ofRequest(declared, mappers.usual());
+        this.full = JsonType.ofRequest(declared, mappers.full());
+        this.comparison = new ValueComparison(mappers.full());
+        this.reader = mappers.full()
+                .readerFor(type)
                 .withHandler(new UnknownFieldHandler())
                 .with(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
                 .without(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
                 .without(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
                 .without(DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES);
-        this.isPlainData = Types.isPlainData(declared);
         this.decodedSize = DecodedSize.of(declared);
     }
 
@@ -66,19 +71,8 @@ public final class RowJson<V> {
         return decodedSize;
     }
 
-    /** Kotlin reads an omitted property as its default value, so a {@code @JvmRecord} must not omit a null. */
-    private static void writeNullsOfKotlinRecords(JavaType declared, ObjectMapper mapper) {
-        JsonInclude.Value always = JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
-        for (Class<?> part : Types.partsOf(declared)) {
-            if (part.isRecord() && isOfKotlin(part)) {
-                mapper.configOverride(part).setInclude(always);
-            }
-        }
-    }
-
-    private static boolean isOfKotlin(Class<?> type) {
-        return Stream.of(type.getDeclaredAnnotations())
-                .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
+    public RowShape shape() {
+        return new ShapeFinder(mappers.usual()).find(mappers.usual().constructType(type));
     }
 
     private static final class UnknownFieldHandler extends DeserializationProblemHandler {
@@ -97,45 +91,52 @@ public final class RowJson<V> {
         }
     }
 
-    /** @throws IllegalArgumentException unless the value can be encoded and decoded again */
+    /** @throws IllegalArgumentException unless the value would be read back exactly */
     public byte[] encode(V value) {
         return encode(value, MeteredOutput.UNLIMITED);
     }
 
     /** @param limit receives the size of a large value while it is encoded, and throws if that is too much */
     public byte[] encode(V value, LongConsumer limit) {
-        byte[] encoded = json.encode(value, limit);
-        if (!isPlainData) {
-            requireNoLostFields(decode(encoded));
+        byte[] encoded = usual.encode(value, limit);
+        if (isCertain && triedValues.get() >= TRIED_VALUES) {
+            return encoded;
         }
+        ValueComparison.Difference difference = comparison.find(value, decode(encoded).value);
+        if (difference != null) {
+            encoded = full.encode(value, limit);
+            difference = comparison.find(value, decode(encoded).value);
+        }
+        if (difference != null) {
+            throw new IllegalArgumentException(
+                    "Cannot store this " + type.getSimpleName() + " exactly. " + difference.describe());
+        }
+        triedValues.updateAndGet(count -> Math.min(count + 1, TRIED_VALUES));
         return encoded;
     }
 
-    /** Jackson writes the fields of a subclass, but reads the declared class. */
-    private void requireNoLostFields(Decoded<V> decoded) {
-        if (decoded.unknownFields.isEmpty()) {
-            return;
-        }
-        List<Field> lost = difference(decoded.unknownFields, unknownFieldsOf(json.encode(decoded.value)));
-        if (!lost.isEmpty()) {
-            throw new IllegalArgumentException("The " + type.getName() + " would lose its fields " + namesOf(lost)
-                    + " when it is read. If it holds a subclass of a declared class, make that class sealed.");
+    /** Encodes a stored value again. Release 0.6 may have stored one that is not exact. */
+    private byte[] encodeKnown(V value) {
+        try {
+            return encode(value);
+        } catch (IllegalArgumentException e) {
+            return usual.encode(value);
         }
     }
 
-    /** @throws IllegalArgumentException if this release cannot decode the value */
+    /** @throws UndecodableException if this release cannot decode the value */
     public Decoded<V> decode(byte[] encoded) {
         List<Field> outer = UNKNOWN.get();
         UNKNOWN.set(null);
-        try {
-            V value = reader.readValue(encoded);
+        try (JsonParser in = new ExactNumbers(reader.createParser(encoded))) {
+            V value = reader.readValue(in);
             if (value == null) {
                 throw new IOException("It decodes to null.");
             }
             List<Field> fields = UNKNOWN.get();
             return new Decoded<>(value, fields == null ? List.of() : fields);
         } catch (IOException e) {
-            throw new IllegalArgumentException("Cannot decode " + type.getName() + " from JSON: " + e.getMessage(), e);
+            throw new UndecodableException(type, e);
         } finally {
             UNKNOWN.set(outer);
         }
@@ -151,8 +152,29 @@ public final class RowJson<V> {
         if (decoded.unknownFields.isEmpty()) {
             return written;
         }
-        byte[] known = json.encode(decoded.value);
+        byte[] known = encodeKnown(decoded.value);
         List<Field> foreign = difference(decoded.unknownFields, unknownFieldsOf(known));
+        // A removed field is dropped only if it has no certain place, and one of the row itself is the last to go.
+        List<Field> required = foreign.stream()
+                .filter(field -> !mappers.removedNames().contains(field.name))
+                .toList();
+        List<Field> outermost = foreign.stream()
+                .filter(field -> field.owner == decoded.value.getClass()
+                        || !mappers.removedNames().contains(field.name))
+                .toList();
+        for (List<Field> wanted : List.of(foreign, outermost)) {
+            try {
+                return keep(wanted, stored, known, written);
+            } catch (IllegalArgumentException e) {
+                if (wanted.size() == required.size()) {
+                    throw e;
+                }
+            }
+        }
+        return keep(required, stored, known, written);
+    }
+
+    private byte[] keep(List<Field> foreign, byte[] stored, byte[] known, byte[] written) {
         if (foreign.isEmpty()) {
             return written;
         }

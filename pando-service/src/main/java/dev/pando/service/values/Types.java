@@ -55,6 +55,17 @@ public final class Types {
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
     }
 
+    /** Returns whether a serializer or a deserializer is the application's own code, which Pando trusts. */
+    static boolean isOfApplication(Object coder) {
+        String name = coder.getClass().getName();
+        return Stream.of("com.fasterxml.jackson.", "dev.pando.json.", Types.class.getPackageName() + ".")
+                .noneMatch(name::startsWith);
+    }
+
+    static boolean isOptional(Class<?> type) {
+        return type == Optional.class || isOptionalNumber(type);
+    }
+
     public static boolean isOptionalNumber(Class<?> type) {
         return type == OptionalInt.class || type == OptionalLong.class || type == OptionalDouble.class;
     }
@@ -164,5 +175,15 @@ public final class Types {
                 collect(types.constructType(subclass), parts);
             }
         }
+    }
+
+    /** Returns the concrete classes of a type: itself, and the cases of a sealed one at any depth. */
+    static Stream<Class<?>> casesOf(Class<?> type) {
+        boolean hasCases = type.isSealed() && !type.isEnum();
+        Stream<Class<?>> own =
+                Modifier.isAbstract(type.getModifiers()) && !type.isEnum() ? Stream.empty() : Stream.of(type);
+        return hasCases
+                ? Stream.concat(own, Stream.of(type.getPermittedSubclasses()).flatMap(Types::casesOf))
+                : own;
     }
 }

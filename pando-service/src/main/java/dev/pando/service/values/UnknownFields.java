@@ -129,7 +129,7 @@ final class UnknownFields {
     IllegalArgumentException cannotKeep(String reason) {
         return new IllegalArgumentException("The row has fields that this release does not know, " + names + ", and "
                 + reason
-                + ". Retry once all members have the release that wrote them. If you have removed such a field,"
+                + ". Retry once all members have the release that wrote them. If no running release uses such a field,"
                 + " name it in @JsonIgnoreProperties.");
     }
 

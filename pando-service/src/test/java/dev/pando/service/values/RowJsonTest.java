@@ -157,7 +157,7 @@ final class RowJsonTest {
     @Test
     void componentThatIgnoresUnknownFieldsDoesNotDropThem() {
         assertThat(overwrite("{'gift':{'name':'a','removed':1,'new':2}}", new LenientPart(new Item("b"))))
-                .isEqualTo("{'gift':{'name':'b','new':2}}");
+                .isEqualTo("{'gift':{'name':'b','removed':1,'new':2}}");
     }
 
     @Test
@@ -184,12 +184,24 @@ final class RowJsonTest {
     }
 
     @Test
-    void renamedAndRemovedFieldsLeaveTheRow() {
+    void renamedFieldLeavesTheRowAndARemovedOneStays() {
         Renamed value = new Renamed(new Item("b"));
 
         assertThat(overwrite("{'gift':{'name':'a'},'removed':1,'new':2}", value))
-                .isEqualTo("{'present':{'name':'b'},'new':2}");
+                .isEqualTo("{'present':{'name':'b'},'removed':1,'new':2}");
         assertCannotKeep("{'gift':{'name':'a','new':1}}", value);
+    }
+
+    @JsonIgnoreProperties("removed")
+    record Line(int count) {}
+
+    @JsonIgnoreProperties("blocked")
+    record Cart(List<Line> lines) {}
+
+    @Test
+    void removedFieldWithoutACertainPlaceIsDropped() {
+        assertThat(overwrite("{'lines':[{'count':1,'removed':7}],'blocked':true}", new Cart(List.of(new Line(2)))))
+                .isEqualTo("{'lines':[{'count':2}],'blocked':true}");
     }
 
     @Test
@@ -221,7 +233,7 @@ final class RowJsonTest {
     void subclassThatWouldBeReadAsItsSuperclassIsNotWritten() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RowJson<>(Owner.class, JsonType.newMapper()).encode(new Owner(new Dog())))
-                .withMessageContaining("would lose its fields [tricks]");
+                .withMessageContaining("Owner.pet holds a Dog, which would be read back as a Pet");
     }
 
     @Test

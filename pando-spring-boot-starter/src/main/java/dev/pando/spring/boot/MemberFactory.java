@@ -4,6 +4,7 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
+import dev.pando.internal.service.ShutdownInterrupt;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -37,7 +37,7 @@ record MemberHealth(String status, Map<String, Object> details) {
                 switch (readiness.state()) {
                     case READY -> "UP";
                     case STOPPED, HALTED -> "DOWN";
-                    case DISK_UNWRITABLE, NO_QUORUM, RESTORING, CATCHING_UP, STUCK -> "OUT_OF_SERVICE";
+                    case DISK_UNWRITABLE, NO_QUORUM, RESTORING, CATCHING_UP, STUCK, INCOMPATIBLE -> "OUT_OF_SERVICE";
                 };
         return new MemberHealth(code, details);
     }

@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.member;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.internal.service.ShutdownInterrupt;
 import dev.pando.jdbc.internal.connection.Database;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
@@ -118,7 +119,7 @@ public final class EmbeddedMember {
         MemberOptions options = new MemberOptions(values);
         Duration lease = options.lease();
         RaftOptions raft = withService(options.applyTo(own == null ? Raft.options() : own, url.directory()), url);
-        Member member = options.start(raft, url.directory());
+        Member member = ShutdownInterrupt.during(() -> options.start(raft, url.directory()));
         try {
             member.awaitReady(raft.joinTimeout());
             Database database = new Database(member, this::latestStore, url.database(), raft.maxEntryBytes(), lease);

@@ -1,4 +1,4 @@
-package dev.pando.spring.boot;
+package dev.pando.internal.service;
 
 import dev.pando.Member;
 import java.util.function.Supplier;
@@ -7,7 +7,7 @@ import java.util.function.Supplier;
  * Interrupts a member's start when the JVM shuts down. Spring's shutdown hook waits for the context's refresh to end, so
  * a start that waits for peers would otherwise ignore SIGTERM.
  */
-final class ShutdownInterrupt {
+public final class ShutdownInterrupt {
     private final Thread starter = Thread.currentThread();
     private final Thread hook = new Thread(this::interrupt, "pando-interrupt-start");
 
@@ -17,7 +17,7 @@ final class ShutdownInterrupt {
     private ShutdownInterrupt() {}
 
     /** @throws IllegalStateException if the JVM is already shutting down */
-    static Member during(Supplier<Member> start) {
+    public static Member during(Supplier<Member> start) {
         ShutdownInterrupt interrupt = new ShutdownInterrupt();
         Runtime.getRuntime().addShutdownHook(interrupt.hook);
         try {

@@ -1,0 +1,76 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.service.tables.KeyShape;
+import dev.pando.service.values.Fingerprint;
+import dev.pando.service.values.JsonType;
+import dev.pando.service.values.RowShape;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a service has recorded about one table's rows. It is a row itself, of a table that no application can declare,
+ * so that any release replicates it.
+ *
+ * @param key the form of the keys in the release that has led last
+ * @param value the form of the values in that release
+ * @param releases the checksums of that release's forms and of earlier ones, to which a rollback may return
+ * @param newNames the earlier name of each field that a release has begun to write under a name that its predecessor
+ *     could not read
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+record RecordedShape(KeyShape key, RowShape value, List<Long> releases, SortedMap<String, String> newNames) {
+    private static final int MAX_RELEASES = 32;
+    private static final ObjectMapper JSON = new ObjectMapper(JsonType.newFactory());
+
+    static RecordedShape first(KeyShape key, RowShape value) {
+        return new RecordedShape(key, value, List.of(checksumOf(key, value)), new TreeMap<>());
+    }
+
+    RecordedShape followedBy(KeyShape nextKey, RowShape nextValue, Map<String, String> renamed) {
+        List<Long> all = new ArrayList<>(releases);
+        Long checksum = checksumOf(nextKey, nextValue);
+        all.remove(checksum);
+        all.add(checksum);
+        SortedMap<String, String> names = new TreeMap<>(newNames);
+        names.putAll(renamed);
+        return new RecordedShape(
+                nextKey, nextValue, all.subList(Math.max(0, all.size() - MAX_RELEASES), all.size()), names);
+    }
+
+    boolean hasHad(KeyShape someKey, RowShape someValue) {
+        return releases.contains(checksumOf(someKey, someValue));
+    }
+
+    /** Leaves out the texts of other releases' constants, which grow after a release has led. */
+    private static long checksumOf(KeyShape key, RowShape value) {
+        List<?> constants = key.parts().stream().map(KeyShape.Part::constants).toList();
+        return Fingerprint.ofBytes(write(List.of(key.toString(), constants, value)));
+    }
+
+    byte[] encode() {
+        return write(this);
+    }
+
+    private static byte[] write(Object value) {
+        try {
+            return JSON.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static RecordedShape decode(byte[] encoded) {
+        try {
+            return JSON.readValue(encoded, RecordedShape.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException("The recorded shape of a table does not decode.", e);
+        }
+    }
+}

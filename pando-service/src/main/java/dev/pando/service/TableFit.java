@@ -1,0 +1,222 @@
+package dev.pando.service;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.service.tables.KeyCodec;
+import dev.pando.service.tables.KeyShape;
+import dev.pando.service.tables.Row;
+import dev.pando.service.tables.Rows;
+import dev.pando.service.tables.StoredKey;
+import dev.pando.service.values.RowJson;
+import dev.pando.service.values.RowShape;
+import dev.pando.service.values.ShapeChanges;
+import dev.pando.service.values.UndecodableException;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this release fits one table's rows, by comparing its shapes with the recorded ones. It objects only to
+ * a change that is unclear, or that a stored row proves to be wrong. Used on the state machine thread.
+ */
+final class TableFit<K, V> {
+    /** Bounds the time of a search for such a row. Any later one still fails the calls that read it. */
+    private static final int MAX_SEARCHED_ROWS = 200_000;
+
+    private final TableCodec<K, V> declared;
+    private final ObjectMapper mapper;
+    private final RowShape valueShape;
+    private final byte[] shapeKey;
+
+    /** Null if the table has no recorded shape. */
+    private @Nullable RecordedShape recorded;
+
+    private KeyShape.Bound<K> keys;
+
+    /** Null unless this release is new to a table with a recorded shape. */
+    private @Nullable ShapeChanges changes;
+
+    /** Whether the rows that exist have been searched since the recorded shape has changed. */
+    private boolean isSearched;
+
+    /** The row that proves the objection; null if there is none, or if it needs no proof. */
+    private byte @Nullable [] witness;
+
+    private @Nullable String objection;
+    private boolean isEmpty = true;
+
+    TableFit(TableCodec<K, V> declared, ObjectMapper mapper) {
+        this.declared = declared;
+        this.mapper = mapper;
+        this.valueShape = declared.values().shape();
+        this.shapeKey = KeyShape.TABLE.encode(declared.table().name());
+        this.keys = KeyShape.bind(declared.keys(), mapper, null);
+    }
+
+    /** Returns the codec for the handlers, which fails their calls if there is an objection. */
+    TableCodec<K, V> codec() {
+        Map<String, String> newNames = recorded == null ? Map.of() : recorded.newNames();
+        return new TableCodec<>(declared.table(), keys.codec(), declared.values(), newNames, objection);
+    }
+
+    @Nullable String objection() {
+        return objection;
+    }
+
+    /** Returns whether the recorded shape is this release's, so that no row can raise an objection. */
+    boolean isSettled() {
+        return recorded != null
+                && recorded.key().equals(keys.shape())
+                && recorded.value().equals(valueShape);
+    }
+
+    /** Reads the recorded shape. {@link #check} must follow. */
+    void load(Rows rows) {
+        byte[] stored = rows.get(shapeKey);
+        RecordedShape latest = stored == null ? null : RecordedShape.decode(stored);
+        if (latest == null || latest.equals(recorded)) {
+            return;
+        }
+        recorded = latest;
+        keys = KeyShape.bind(declared.keys(), mapper, latest.key());
+        changes = latest.hasHad(keys.shape(), valueShape) ? null : new ShapeChanges(latest.value(), valueShape);
+        isSearched = false;
+        witness = null;
+        objection = null;
+    }
+
+    /** @param written the rows that were written since the last call, of any table */
+    void check(Rows rows, List<Row> written) {
+        Iterator<Row> stored = scan(rows);
+        Row first = stored.hasNext() ? stored.next() : null;
+        isEmpty = first == null;
+        String reason = first == null ? null : findConflict(first);
+        if (first != null && reason == null) {
+            reason = search(
+                    rows,
+                    written.stream()
+                            .filter(row -> !row.isDeletion() && keys.codec().includes(row.key()))
+                            .toList());
+        }
+        objection = reason == null ? null : "This release cannot use the rows of " + declared.table() + ". " + reason;
+    }
+
+    private Iterator<Row> scan(Rows rows) {
+        byte[] start = declared.keys().start();
+        Iterable<Row> all = () -> rows.scan(start, KeyCodec.endOf(start), /* isDescending= */ false);
+        return StreamSupport.stream(all.spliterator(), false)
+                .limit(MAX_SEARCHED_ROWS)
+                .iterator();
+    }
+
+    /** Finds a change that would give any row another meaning. */
+    private @Nullable String findConflict(Row first) {
+        String ofKeys = recorded == null ? null : keys.shape().conflictWith(recorded.key());
+        if (ofKeys != null) {
+            return ofKeys + " Restore the key, or declare a table with a new name and copy the rows to it.";
+        }
+        try {
+            declared.keys().checkParts(first.key());
+        } catch (IllegalStateException e) {
+            return e.getMessage();
+        }
+        return changes == null || changes.unclearRenames().isEmpty()
+                ? null
+                : changes.unclearRenames().get(0);
+    }
+
+    private @Nullable String search(Rows rows, List<Row> written) {
+        if (recorded == null) {
+            findTextsOfOldRows(rows, written);
+            return null;
+        }
+        if (changes == null || !hasSuspects(changes, recorded)) {
+            return null;
+        }
+        byte[] value = witness == null ? null : rows.get(witness);
+        String known = witness == null || value == null ? null : misfitOf(new Row(witness, value), changes);
+        if (known != null) {
+            return known;
+        }
+        // A written row may have been replaced later in its batch.
+        Iterator<Row> candidates = isSearched && witness == null
+                ? written.stream()
+                        .filter(row -> Arrays.equals(rows.get(row.key()), row.value()))
+                        .iterator()
+                : scan(rows);
+        isSearched = true;
+        witness = null;
+        while (candidates.hasNext()) {
+            Row row = candidates.next();
+            String misfit = misfitOf(row, changes);
+            if (misfit != null) {
+                witness = row.key();
+                return misfit;
+            }
+        }
+        return null;
+    }
+
+    private boolean hasSuspects(ShapeChanges found, RecordedShape old) {
+        return !found.suspectPaths().isEmpty()
+                || !found.droppedAliases().isEmpty()
+                || keys.shape().isNarrowerThan(old.key());
+    }
+
+    private void findTextsOfOldRows(Rows rows, List<Row> written) {
+        boolean hasNews =
+                !isSearched || written.stream().anyMatch(row -> !keys.codec().decodes(row.key()));
+        if (hasNews && KeyShape.hasRenamedConstants(declared.keys(), mapper)) {
+            keys = KeyShape.bind(declared.keys(), mapper, KeyShape.ofRows(declared.keys(), mapper, scan(rows)));
+        }
+        isSearched = true;
+    }
+
+    /** Ignores a failure that this release's changes have not caused. */
+    private @Nullable String misfitOf(Row row, ShapeChanges found) {
+        String subject = "The row " + StoredKey.decode(row.key()).value();
+        if (keys.shape().isNarrowerThan(Objects.requireNonNull(recorded).key())
+                && !keys.codec().decodes(row.key())) {
+            return subject + " has a key that it cannot decode. Give a renamed constant its old name in @JsonProperty,"
+                    + " or first remove such rows with the previous release.";
+        }
+        try {
+            return declared.values().decode(row.value()).unknownFields().stream()
+                    .map(RowJson.Field::name)
+                    .filter(found.droppedAliases()::contains)
+                    .findFirst()
+                    .map(name -> subject + " still has the field " + name
+                            + ". Keep that name in @JsonAlias until all rows are rewritten.")
+                    .orElse(null);
+        } catch (UndecodableException e) {
+            boolean isNew =
+                    found.suspectPaths().stream().anyMatch(path -> e.path().endsWith(path));
+            return isNew
+                    ? subject + " does not fit. " + e.getMessage()
+                            + " Give a renamed constant or case its old name in an annotation."
+                    : null;
+        }
+    }
+
+    /** Returns the row with which a leader records this release's shape; null if there is nothing to record. */
+    @Nullable Row toRecord() {
+        if (isSettled() || objection != null) {
+            return null;
+        }
+        // After a change that only an empty table allows, no earlier release can read the rows to come.
+        boolean startsOver = recorded == null
+                || (isEmpty
+                        && (keys.shape().conflictWith(recorded.key()) != null
+                                || !new ShapeChanges(recorded.value(), valueShape)
+                                        .unclearRenames()
+                                        .isEmpty()));
+        RecordedShape next = startsOver
+                ? RecordedShape.first(keys.shape(), valueShape)
+                : Objects.requireNonNull(recorded)
+                        .followedBy(keys.shape(), valueShape, changes == null ? Map.of() : changes.newNames());
+        return new Row(shapeKey, next.encode());
+    }
+}

@@ -1,0 +1,90 @@
+package dev.pando.service.values;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.math.BigDecimal;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a {@link JsonNode} with every digit of its numbers. A number that a double prints alike stays a double. */
+@SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
+final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private final Class<T> type;
+
+    private ExactTrees(Class<T> type) {
+        super(type);
+        this.type = type;
+    }
+
+    static void addTo(SimpleModule module) {
+        module.addDeserializer(JsonNode.class, new ExactTrees<>(JsonNode.class));
+        module.addDeserializer(ObjectNode.class, new ExactTrees<>(ObjectNode.class));
+        module.addDeserializer(ArrayNode.class, new ExactTrees<>(ArrayNode.class));
+    }
+
+    /** As in Jackson, a null is a node, but a missing property is not. */
+    @Override
+    public @Nullable T getNullValue(DeserializationContext context) {
+        return type == JsonNode.class ? type.cast(NODES.nullNode()) : null;
+    }
+
+    @Override
+    public @Nullable Object getAbsentValue(DeserializationContext context) {
+        return null;
+    }
+
+    @Override
+    public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        JsonNode tree = read(in, context);
+        return type.cast(type.isInstance(tree) ? tree : context.handleUnexpectedToken(type, in));
+    }
+
+    private static JsonNode read(JsonParser in, DeserializationContext context) throws IOException {
+        if (in.isExpectedStartArrayToken()) {
+            ArrayNode array = NODES.arrayNode();
+            for (in.nextToken(); !in.hasToken(JsonToken.END_ARRAY); in.nextToken()) {
+                array.add(read(in, context));
+            }
+            return array;
+        }
+        if (in.isExpectedStartObjectToken()) {
+            ObjectNode object = NODES.objectNode();
+            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                in.nextToken();
+                object.set(name, read(in, context));
+            }
+            return object;
+        }
+        return switch (in.currentToken()) {
+            case VALUE_NUMBER_FLOAT -> decimalOf(in.getText());
+            case VALUE_NUMBER_INT -> integerOf(in);
+            case VALUE_NULL -> NODES.nullNode();
+            case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(in.getBooleanValue());
+            case VALUE_STRING -> NODES.textNode(in.getText());
+            default -> (JsonNode) context.handleUnexpectedToken(JsonNode.class, in);
+        };
+    }
+
+    private static JsonNode decimalOf(String text) {
+        double value = Double.parseDouble(text);
+        return text.equals(Double.toString(value)) ? NODES.numberNode(value) : new DecimalNode(new BigDecimal(text));
+    }
+
+    private static JsonNode integerOf(JsonParser in) throws IOException {
+        return switch (in.getNumberType()) {
+            case INT -> NODES.numberNode(in.getIntValue());
+            case LONG -> NODES.numberNode(in.getLongValue());
+            default -> NODES.numberNode(in.getBigIntegerValue());
+        };
+    }
+}

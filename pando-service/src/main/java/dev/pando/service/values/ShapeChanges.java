@@ -1,0 +1,118 @@
+package dev.pando.service.values;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The differences between the recorded shape of a table's values and this release's, as far as they can hurt. Immutable. */
+public final class ShapeChanges {
+    /** Each type can hold every value of those before it in its list. */
+    private static final List<List<String>> WIDENINGS = List.of(
+            List.of("Byte", "Short", "Integer", "OptionalInt", "Long", "OptionalLong", "BigInteger", "BigDecimal"),
+            List.of("Float", "Double", "OptionalDouble"));
+
+    private final List<String> unclearRenames = new ArrayList<>();
+    private final Set<String> suspectPaths = new TreeSet<>();
+    private final Set<String> droppedAliases = new TreeSet<>();
+    private final Map<String, String> newNames = new TreeMap<>();
+
+    public ShapeChanges(RowShape recorded, RowShape own) {
+        compare("", recorded, own);
+    }
+
+    /** Describes each object that has lost a field and gained a required one, with the remedy. */
+    public List<String> unclearRenames() {
+        return unclearRenames;
+    }
+
+    /** Returns the parts at which a stored row may fail to decode, in the form of {@link UndecodableException#path}. */
+    public Set<String> suspectPaths() {
+        return suspectPaths;
+    }
+
+    /** Returns the names under which rows may still have a field that this release reads only under another. */
+    public Set<String> droppedAliases() {
+        return droppedAliases;
+    }
+
+    /** Returns the recorded name for each new name that the recorded release cannot read. */
+    public Map<String, String> newNames() {
+        return newNames;
+    }
+
+    private void compare(String path, RowShape old, RowShape own) {
+        if (!old.kind().equals(own.kind())) {
+            if (!isWidening(old.kind(), own.kind())) {
+                suspectPaths.add(path);
+            }
+        } else if (own.kind().equals(RowShape.OBJECT)) {
+            compareFields(path, old, own);
+        } else {
+            old.parts()
+                    .forEach((name, part) -> comparePart(path, part, own.parts().get(name)));
+        }
+    }
+
+    private void comparePart(String path, RowShape old, @Nullable RowShape own) {
+        if (own == null) { // a constant or a case is gone
+            suspectPaths.add(path);
+        } else {
+            compare(path, old, own);
+        }
+    }
+
+    private static boolean isWidening(String old, String own) {
+        return WIDENINGS.stream().anyMatch(types -> types.contains(old) && types.indexOf(old) < types.indexOf(own));
+    }
+
+    private void compareFields(String path, RowShape old, RowShape own) {
+        Set<String> dropped = new TreeSet<>(old.parts().keySet());
+        dropped.removeAll(own.removed());
+        List<String> added = new ArrayList<>();
+        own.parts().forEach((name, field) -> {
+            String oldName = oldNameOf(name, field, old);
+            if (oldName != null) {
+                dropped.remove(oldName);
+                compareField(path, oldName, Objects.requireNonNull(old.parts().get(oldName)), name, field);
+            } else if (field.isRequired()) {
+                added.add(name);
+                suspectPaths.add(path); // the constructor may reject the missing value
+            }
+        });
+        if (!dropped.isEmpty() && !added.isEmpty()) {
+            String from = dropped.iterator().next();
+            String prefix = path.isEmpty() ? "" : path.substring(1) + ".";
+            unclearRenames.add("This release drops the field " + prefix + from + " and adds " + prefix + added.get(0)
+                    + ". If that is a rename, annotate the new field with @JsonProperty(\"" + from
+                    + "\"). Otherwise annotate its class with @JsonIgnoreProperties(\"" + from + "\").");
+        }
+    }
+
+    private static @Nullable String oldNameOf(String name, RowShape field, RowShape old) {
+        if (old.parts().containsKey(name)) {
+            return name;
+        }
+        return old.parts().entrySet().stream()
+                .filter(known -> field.aliases().contains(known.getKey())
+                        || known.getValue().aliases().contains(name))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void compareField(String path, String oldName, RowShape old, String name, RowShape own) {
+        Stream.concat(Stream.of(oldName), old.aliases().stream())
+                .filter(known -> !known.equals(name) && !own.aliases().contains(known))
+                .forEach(droppedAliases::add);
+        if (!name.equals(oldName) && !old.aliases().contains(name)) {
+            newNames.put(name, oldName);
+        }
+        compare(path + "." + name, old, own);
+    }
+}

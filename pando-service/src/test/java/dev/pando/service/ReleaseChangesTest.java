@@ -1,0 +1,343 @@
+package dev.pando.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.Readiness;
+import dev.pando.testkit.TestCluster;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Rolls out and rolls back each change in the guide's table, and tries changes that the guide forbids. */
+final class ReleaseChangesTest {
+    @TempDir
+    Path dir;
+
+    record Item(String name, int count) {}
+
+    record Renamed(String name, int count) {}
+
+    record WithOptional(String name, int count, Optional<String> note) {}
+
+    record WithRequired(String name, int count, long weight) {}
+
+    record KeptName(@JsonProperty("name") String title, int count) {}
+
+    @JsonIgnoreProperties("count")
+    record Without(String name) {}
+
+    record Wider(String name, long count) {}
+
+    record Decimal(String name, BigDecimal count) {}
+
+    record Unannotated(String title, int count) {}
+
+    @JsonIgnoreProperties("name")
+    record Replaced(String title, int count) {}
+
+    record ReadsBoth(@JsonAlias("title") String name, int count) {}
+
+    record WritesNew(@JsonAlias("name") String title, int count) {}
+
+    record Timed(String name, Instant count) {}
+
+    enum Status {
+        OPEN,
+        CANCELED
+    }
+
+    enum More {
+        NEW,
+        OPEN,
+        CANCELED
+    }
+
+    enum Corrected {
+        OPEN,
+        @JsonProperty("CANCELED")
+        CANCELLED
+    }
+
+    enum Misspelt {
+        OPEN,
+        CANCELLED
+    }
+
+    enum Lower {
+        OPEN,
+        @JsonProperty("canceled")
+        CANCELED
+    }
+
+    enum LowerCorrected {
+        OPEN,
+        @JsonProperty("canceled")
+        CANCELLED
+    }
+
+    record Debt(String debtor, String creditor) {}
+
+    record Loan(String borrower, String creditor) {}
+
+    record Swapped(String creditor, String debtor) {}
+
+    /** One release's view of the table's only row. */
+    private record Release<K, V>(Table<K, V> table, K key, V value, List<Table<?, ?>> others) {
+        @SuppressWarnings("unchecked")
+        static <K, V> Release<K, V> of(K key, V value, Table<?, ?>... others) {
+            return new Release<>(
+                    Table.of("t", (Class<K>) key.getClass(), (Class<V>) value.getClass()), key, value, List.of(others));
+        }
+
+        static <V> Release<String, V> ofValue(V value) {
+            return of("k", value);
+        }
+
+        Tables tables() {
+            return Tables.onHeap(
+                    Stream.concat(Stream.of(table), others.stream()).toArray(Table<?, ?>[]::new));
+        }
+
+        void write(OpenTables leader) throws Exception {
+            leader.lead();
+            leader.run(tx -> tx.put(table, key, value));
+        }
+
+        void assertReadBy(OpenTables member) throws Exception {
+            assertThat(member.store.objection()).isNull();
+            assertThat(member.<Map<K, V>>read(tx -> tx.scan(table).toMap())).isEqualTo(Map.of(key, value));
+            assertThat(member.<Optional<V>>read(tx -> tx.get(table, key))).contains(value);
+        }
+    }
+
+    private static final Release<String, Item> ITEM = Release.ofValue(new Item("tea", 2));
+    private static final Release<String, Item> WITH_OTHER_TABLE =
+            Release.of("k", ITEM.value, Table.of("other", Long.class, Item.class));
+
+    /** The releases in the order of their rollouts, by the start of a row of the guide's table. */
+    private static final Map<String, List<List<Release<?, ?>>>> STEPS = Map.of(
+            "Fix a handler, or add a table", List.of(List.of(ITEM, ITEM), List.of(ITEM, WITH_OTHER_TABLE)),
+            "Add a field",
+                    List.of(
+                            List.of(ITEM, Release.ofValue(new WithOptional("tea", 2, Optional.empty()))),
+                            List.of(ITEM, Release.ofValue(new WithRequired("tea", 2, 0)))),
+            "Add an enum constant, or a case of a sealed type",
+                    List.of(List.of(Release.of(Status.OPEN, Status.OPEN), Release.of(More.OPEN, More.OPEN))),
+            "Rename a class, or a key's component",
+                    List.of(
+                            List.of(ITEM, Release.ofValue(new Renamed("tea", 2))),
+                            List.of(Release.of(new Debt("a", "b"), 1), Release.of(new Loan("a", "b"), 1))),
+            "Rename a field or an enum constant",
+                    List.of(
+                            List.of(ITEM, Release.ofValue(new KeptName("tea", 2))),
+                            List.of(
+                                    ITEM,
+                                    Release.ofValue(new ReadsBoth("tea", 2)),
+                                    Release.ofValue(new WritesNew("tea", 2))),
+                            List.of(
+                                    Release.of(Status.CANCELED, Status.CANCELED),
+                                    Release.of(Corrected.CANCELLED, Corrected.CANCELLED)),
+                            List.of(Release.of(Lower.CANCELED, 1), Release.of(LowerCorrected.CANCELLED, 1))),
+            "Remove a field", List.of(List.of(ITEM, Release.ofValue(new Without("tea")))),
+            "Widen a number",
+                    List.of(
+                            List.of(
+                                    ITEM,
+                                    Release.ofValue(new Wider("tea", 2)),
+                                    Release.ofValue(new Decimal("tea", BigDecimal.valueOf(2)))),
+                            List.of(Release.of(1, 1), Release.of(1L, 1))),
+            "Change a key's components, or a field's type", List.of(List.of(ITEM, WITH_OTHER_TABLE)),
+            "Remove a table", List.of(List.of(WITH_OTHER_TABLE, ITEM)));
+
+    /** These rows change no stored form. {@link TransactionalClusterTest} has the commands that only one release knows. */
+    private static final Set<String> OF_REQUESTS = Set.of(
+            "Add a command or a query", "Add a field to a command", "Add an index or deadlines for existing rows");
+
+    static Stream<String> rowsOfTheGuide() throws IOException {
+        return Files.readAllLines(Path.of("..", "docs", "guide", "tables.md")).stream()
+                .dropWhile(line -> !line.startsWith("| Change |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .skip(2)
+                .map(line -> line.split("\\|", -1)[1].strip())
+                .filter(change -> !OF_REQUESTS.contains(change));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rowsOfTheGuide")
+    void bothReleasesReadTheRowDuringTheRolloutAndAfterARollback(String change) throws Exception {
+        assertThat(STEPS).containsKey(change);
+        for (List<Release<?, ?>> releases : STEPS.get(change)) {
+            OpenTables old = started(releases.get(0));
+            for (int i = 1; i < releases.size(); i++) {
+                old = rollOut(old, releases.get(i - 1), releases.get(i));
+            }
+        }
+    }
+
+    private OpenTables started(Release<?, ?> release) throws Exception {
+        OpenTables first = new OpenTables(dir, release.tables());
+        release.write(first);
+        return first;
+    }
+
+    private static OpenTables rollOut(OpenTables old, Release<?, ?> before, Release<?, ?> after) throws Exception {
+        OpenTables upgraded = old.addMember(after.tables());
+        for (int round = 0; round < 2; round++) {
+            before.write(old);
+            after.assertReadBy(upgraded);
+            after.write(upgraded);
+            before.assertReadBy(old);
+            before.assertReadBy(upgraded.addMember(before.tables()));
+        }
+        return upgraded;
+    }
+
+    static Stream<Arguments> forbiddenChanges() {
+        Release<?, ?> canceled = Release.of(Status.CANCELED, 1);
+        return Stream.of(
+                Arguments.of(ITEM, Release.ofValue(new Unannotated("", 0)), "drops the field name and adds title"),
+                Arguments.of(ITEM, Release.ofValue(new Timed("", Instant.EPOCH)), "Timed.count"),
+                Arguments.of(Release.ofValue(new Wider("", 1L << 40)), ITEM, "Item.count"),
+                Arguments.of(ITEM, Release.of(1L, ITEM.value), "from (String) to (Long)"),
+                Arguments.of(
+                        Release.of(new Debt("a", "b"), 1),
+                        Release.of(new Swapped("b", "a"), 1),
+                        "creditor of its keys has moved"),
+                Arguments.of(canceled, Release.of(Misspelt.CANCELLED, 1), "old name in @JsonProperty"),
+                Arguments.of(
+                        Release.ofValue(Status.CANCELED),
+                        Release.ofValue(Misspelt.OPEN),
+                        "Give a renamed constant or case its old name"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("forbiddenChanges")
+    void releaseThatWouldMisreadRowsObjectsWhileAnyExist(Release<?, ?> before, Release<?, ?> after, String reason)
+            throws Exception {
+        OpenTables old = new OpenTables(dir, before.tables());
+        old.lead();
+        OpenTables upgraded = old.addMember(after.tables());
+        assertThat(upgraded.store.objection()).isNull();
+
+        before.write(old);
+
+        assertThat(upgraded.store.objection()).contains("table 't'", reason);
+        assertThat(old.addMember(after.tables()).store.objection()).contains(reason);
+        assertThatThrownBy(() -> after.write(upgraded)).hasMessageContaining(reason);
+        before.assertReadBy(old);
+
+        old.run(tx -> tx.removeAll(tx.scan(before.table)));
+
+        after.write(upgraded);
+        after.assertReadBy(upgraded);
+    }
+
+    @Test
+    void annotationDeclaresThatADroppedAndAnAddedFieldAreNoRename() throws Exception {
+        Release<?, ?> replaced = Release.ofValue(new Replaced(null, 2));
+
+        replaced.assertReadBy(started(ITEM).addMember(replaced.tables()));
+    }
+
+    @Test
+    void aliasMustStayUntilTheRowsAreRewritten() throws Exception {
+        Release<?, ?> second = Release.ofValue(new WritesNew("tea", 2));
+        Release<?, ?> third = Release.ofValue(new Unannotated("tea", 2));
+        OpenTables old = started(ITEM);
+        OpenTables leader = old.addMember(second.tables());
+        leader.lead();
+        OpenTables last = leader.addMember(third.tables());
+        assertThat(last.store.objection()).contains("still has the field name");
+
+        second.write(leader);
+
+        third.assertReadBy(last);
+        assertThatThrownBy(() -> ITEM.assertReadBy(old)).hasMessageContaining("has written its field name as title");
+    }
+
+    @Test
+    void rollbackStartsAndCanPassOverAndRemoveRowsThatItCannotDecode() throws Exception {
+        Release<Status, Status> before = Release.of(Status.OPEN, Status.OPEN);
+        Release<More, More> after = Release.of(More.NEW, More.OPEN);
+        OpenTables upgraded = started(before).addMember(after.tables());
+        after.write(upgraded);
+        upgraded.run(tx -> tx.put(after.table, More.CANCELED, More.NEW));
+
+        OpenTables rolledBack = upgraded.addMember(before.tables());
+
+        assertThat(rolledBack.<List<Status>>read(
+                        tx -> tx.scan(before.table).limit(1).readable().keys()))
+                .containsExactly(Status.OPEN);
+        rolledBack.run(tx ->
+                assertThat(tx.removeAll(tx.scan(before.table).unreadable())).isEqualTo(2));
+        before.assertReadBy(rolledBack);
+    }
+
+    /** A release that never leads records nothing, like release 0.6. */
+    @Test
+    void rowsWithoutARecordedShapeKeepTheirConstants() throws Exception {
+        Map<Object, Object> renames = Map.of(Status.CANCELED, Corrected.CANCELLED, Lower.CANCELED, Lower.CANCELED);
+        for (Map.Entry<Object, Object> keys : renames.entrySet()) {
+            Release<Object, Integer> before = Release.of(keys.getKey(), 1);
+            Release<Object, Integer> after = Release.of(keys.getValue(), 1);
+            OpenTables old = new OpenTables(dir, before.tables());
+            OpenTables early = old.addMember(after.tables());
+            old.run(tx -> tx.put(before.table, before.key, 1));
+            after.assertReadBy(early);
+
+            OpenTables late = old.addMember(after.tables());
+            after.write(late);
+
+            after.assertReadBy(late);
+            before.assertReadBy(old);
+        }
+    }
+
+    @Test
+    @Tag("real-clock")
+    @Tag("extended")
+    void memberWhoseReleaseObjectsIsNotReadyAndTheOthersContinue() {
+        record Put() implements Command<Void> {}
+        Service service = Service.named("items").command("put", Put.class);
+        RaftOptions first = service.transactional(ITEM.tables())
+                .onVoidCommand(Put.class, (tx, put) -> tx.put(ITEM.table, "k", ITEM.value))
+                .register(Raft.options());
+        RaftOptions second = service.transactional(
+                        Release.ofValue(new Unannotated("", 0)).tables())
+                .onVoidCommand(Put.class, (tx, put) -> {})
+                .register(Raft.options());
+        try (TestCluster cluster = TestCluster.start(first)) {
+            Member old = cluster.members().get(0);
+            service.of(old).submit(new Put());
+
+            Member upgraded = cluster.restart(cluster.members().get(1), second);
+
+            assertThatThrownBy(() -> upgraded.awaitReady(Duration.ofMinutes(1)))
+                    .hasMessageContainingAll("Service 'items'", "table 't'", "@JsonProperty(\"name\")");
+            assertThat(upgraded.readiness().state()).isEqualTo(Readiness.State.INCOMPATIBLE);
+            service.of(old).submit(new Put());
+            cluster.restart(upgraded, first).awaitReady(Duration.ofMinutes(1));
+        }
+    }
+}
