@@ -54,11 +54,11 @@ public record KeyShape(List<Part> parts) {
     public static <K> Bound<K> bind(KeyCodec<K> declared, ObjectMapper mapper, @Nullable KeyShape recorded) {
         List<KeyType.Scalar> scalars = declared.scalars();
         List<Part> parts = new ArrayList<>();
+        List<Part> earlier = recorded == null ? List.of() : recorded.parts;
         List<Map<Enum<?>, String>> allTexts = new ArrayList<>();
         for (int i = 0; i < scalars.size(); i++) {
             KeyType.Scalar scalar = scalars.get(i);
-            boolean isRecorded = recorded != null && i < recorded.parts.size();
-            SortedMap<String, String> known = new TreeMap<>(isRecorded ? recorded.parts.get(i).texts : Map.of());
+            SortedMap<String, String> known = new TreeMap<>(i < earlier.size() ? earlier.get(i).texts : Map.of());
             Map<Enum<?>, String> texts = chooseTexts(constantsOf(scalar), mapper, known);
             String type = scalar.type().isEnum() ? "enum" : scalar.type().getSimpleName();
             parts.add(new Part(scalar.name(), scalar.part().name(), type, known, new TreeSet<>(texts.values())));
