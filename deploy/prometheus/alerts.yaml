@@ -93,7 +93,7 @@ groups:
           summary: "The projection of member {{ $labels.member }} has stopped, so its reads fail. `pando status` shows the cause."
 
       - alert: ServiceWorkFailing
-        expr: pando_failing{kind=~"migration|deadline|handler"} == 1
+        expr: pando_failing{kind=~"migration|deadline|handler|outbox"} == 1
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -8,6 +8,9 @@ module dev.pando.service {
     requires jdk.unsupported; // to create a declared error, whatever its constructor is
 
     exports dev.pando.service;
+    exports dev.pando.service.agenda to
+            dev.pando.jdbc,
+            dev.pando.sqlite;
     exports dev.pando.service.store to
             dev.pando.http,
             dev.pando.jdbc,

@@ -315,7 +315,14 @@ public record Status(
              *
              * @since 0.7
              */
-            MISMATCH;
+            MISMATCH,
+
+            /**
+             * The leader has failed to deliver a message from a service's outbox. Ends once all failed ones are delivered.
+             *
+             * @since 0.7
+             */
+            OUTBOX;
 
             /** Returns the name that the CLI, the HTTP API and the metrics use, such as {@code snapshot}. */
             public String label() {

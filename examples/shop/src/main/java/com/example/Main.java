@@ -34,9 +34,10 @@ public final class Main {
                 name + " is starting in process " + ProcessHandle.current().pid());
         RaftOptions options =
                 Raft.options().peers(PEERS).dataDir(Path.of("data", (USES_SQLITE ? "sqlite-" : "shop-") + instance));
-        try (Member member = HANDLERS.register(options).run(PEERS.get(instance - 1));
+        try (Member member = HANDLERS.onOutbox(Shop.EMAILS, (id, email) -> System.out.println(name + " sends " + email))
+                        .register(options)
+                        .run(PEERS.get(instance - 1));
                 HttpServer server = HttpServer.start(member, ":" + (8080 + instance), Shop.SERVICE)) {
-            Outbox.deliver(member, email -> System.out.println(name + " sends " + email));
             System.out.println(name + " serves " + server.uri());
             member.closed().join();
         } catch (RuntimeException e) {

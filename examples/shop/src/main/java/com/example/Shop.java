@@ -1,30 +1,37 @@
 package com.example;
 
 import dev.pando.AccessRole;
+import dev.pando.service.Agenda;
 import dev.pando.service.Command;
+import dev.pando.service.Outbox;
+import dev.pando.service.Page;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
-import java.util.List;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /** Declares the shop, which is all that a caller needs. An invalid request fails in its constructor, in the caller. */
 public final class Shop {
     public static final Service SERVICE = Service.named("shop")
             .command("restock", Restock.class)
             .command("place", Place.class)
-            .command("sent", Sent.class)
-            .requireRole(AccessRole.ADMIN, Sent.class)
+            .command("remind", Remind.class)
+            .requireRole(AccessRole.ADMIN, Remind.class)
             .query("find-stock", FindStock.class)
             .query("find-order", FindOrder.class)
-            .query("unsent", Unsent.class)
+            .query("list-orders", ListOrders.class)
             .error("out-of-stock", OutOfStock.class)
             .error("no-such-order", NoSuchOrder.class);
+
+    public static final Outbox<Email> EMAILS = Outbox.of("emails", Email.class);
+    private static final Duration REMINDER_DELAY = Duration.ofDays(7);
 
     public record Stock(String item, long available) {}
 
     public record Order(long id, String item, int count, String customer) {}
 
-    /** An order's confirmation. It has the id of its order. */
-    public record Email(long id, String to, String text) {}
+    public record Email(String to, String text) {}
 
     public record Restock(String item, int count) implements Command<Stock> {
         public Restock {
@@ -33,7 +40,7 @@ public final class Shop {
         }
     }
 
-    /** Takes items from the stock, records the order, and adds its confirmation to the outbox. */
+    /** Takes items from the stock, records the order, sends its confirmation, and schedules a reminder. */
     public record Place(String item, int count, String customer) implements Command<Order> {
         public Place {
             checkText("item", item);
@@ -42,8 +49,8 @@ public final class Shop {
         }
     }
 
-    /** Removes an email from the outbox. It is for the {@link Outbox}, so a remote caller needs the admin role. */
-    public record Sent(long id) implements Command<Void> {}
+    /** Asks a customer for a review, a week after their latest order. A remote caller needs the admin role. */
+    public record Remind(String customer) implements Command<Void> {}
 
     public record FindStock(String item) implements Query<Stock> {
         public FindStock {
@@ -53,8 +60,8 @@ public final class Shop {
 
     public record FindOrder(long id) implements Query<Order> {}
 
-    /** Returns up to 100 emails from the outbox, oldest first. */
-    public record Unsent() implements Query<List<Email>> {}
+    /** Returns a page of a customer's orders, newest first. */
+    public record ListOrders(String customer, Optional<String> token) implements Query<Page<Order>> {}
 
     public static final class OutOfStock extends RuntimeException {
         public final long available;
@@ -72,6 +79,16 @@ public final class Shop {
     }
 
     private Shop() {}
+
+    /** Both stores have an agenda. The reminder replaces that of the customer's previous order. */
+    static void confirm(Agenda agenda, Order order) {
+        agenda.send(EMAILS, new Email(order.customer(), "You ordered " + order.count() + " x " + order.item() + "."));
+        agenda.schedule("remind-" + order.customer(), Instant.now().plus(REMINDER_DELAY), new Remind(order.customer()));
+    }
+
+    static void remind(Agenda agenda, Remind remind) {
+        agenda.send(EMAILS, new Email(remind.customer(), "How did you like your order?"));
+    }
 
     private static void checkText(String name, String text) {
         if (text == null || text.isBlank() || !text.matches("[^\\p{Cc}\\p{Cs}]{1,200}")) {

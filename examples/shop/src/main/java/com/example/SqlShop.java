@@ -1,17 +1,17 @@
 package com.example;
 
-import com.example.Shop.Email;
 import com.example.Shop.FindOrder;
 import com.example.Shop.FindStock;
+import com.example.Shop.ListOrders;
 import com.example.Shop.NoSuchOrder;
 import com.example.Shop.Order;
 import com.example.Shop.OutOfStock;
 import com.example.Shop.Place;
+import com.example.Shop.Remind;
 import com.example.Shop.Restock;
-import com.example.Shop.Sent;
 import com.example.Shop.Stock;
-import com.example.Shop.Unsent;
 import dev.pando.service.Handlers;
+import dev.pando.service.Page;
 import dev.pando.sqlite.Sqlite;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -25,7 +25,7 @@ public final class SqlShop {
     public static final Sqlite DATABASE = Sqlite.schema("""
             CREATE TABLE stock (item TEXT PRIMARY KEY, available INTEGER NOT NULL CHECK (available >= 0));
             CREATE TABLE orders (id INTEGER PRIMARY KEY, item TEXT REFERENCES stock, count INTEGER, customer TEXT);
-            CREATE TABLE outbox (id INTEGER PRIMARY KEY REFERENCES orders, recipient TEXT, text TEXT);
+            CREATE INDEX by_customer ON orders (customer);
             """);
 
     public static final Handlers<Connection, Connection> HANDLERS = handlers(DATABASE);
@@ -38,10 +38,10 @@ public final class SqlShop {
                 .transactional(database)
                 .onCommand(Restock.class, SqlShop::restock)
                 .onCommand(Place.class, SqlShop::place)
-                .onVoidCommand(Sent.class, (db, sent) -> run(db, "DELETE FROM outbox WHERE id = ?", sent.id()))
+                .onVoidCommand(Remind.class, (db, remind) -> Shop.remind(Sqlite.agenda(db), remind))
                 .onQuery(FindStock.class, (db, find) -> stockOf(db, find.item()))
                 .onQuery(FindOrder.class, SqlShop::findOrder)
-                .onQuery(Unsent.class, (db, unsent) -> oldestEmails(db));
+                .onQuery(ListOrders.class, SqlShop::listOrders);
     }
 
     private static Stock restock(Connection db, Restock restock) throws SQLException {
@@ -58,9 +58,9 @@ public final class SqlShop {
         run(db, "UPDATE stock SET available = available - ? WHERE item = ?", place.count(), place.item());
         String insert = "INSERT INTO orders (item, count, customer) VALUES (?, ?, ?) RETURNING id";
         long id = run(db, insert, place.item(), place.count(), place.customer()).getLong("id");
-        String text = "You ordered " + place.count() + " x " + place.item() + ".";
-        run(db, "INSERT INTO outbox (id, recipient, text) VALUES (?, ?, ?)", id, place.customer(), text);
-        return new Order(id, place.item(), place.count(), place.customer());
+        Order order = new Order(id, place.item(), place.count(), place.customer());
+        Shop.confirm(Sqlite.agenda(db), order);
+        return order;
     }
 
     private static Stock stockOf(Connection db, String item) throws SQLException {
@@ -78,13 +78,16 @@ public final class SqlShop {
         return new Order(find.id(), row.getString("item"), row.getInt("count"), row.getString("customer"));
     }
 
-    private static List<Email> oldestEmails(Connection db) throws SQLException {
-        List<Email> emails = new ArrayList<>();
-        ResultSet rows = run(db, "SELECT id, recipient, text FROM outbox ORDER BY id LIMIT 100");
+    private static Page<Order> listOrders(Connection db, ListOrders list) throws SQLException {
+        String select = "SELECT id, item, count FROM orders WHERE customer = ? AND id < ? ORDER BY id DESC LIMIT 20";
+        List<Order> orders = new ArrayList<>();
+        ResultSet rows =
+                run(db, select, list.customer(), list.token().map(Long::valueOf).orElse(Long.MAX_VALUE));
         while (rows.next()) {
-            emails.add(new Email(rows.getLong("id"), rows.getString("recipient"), rows.getString("text")));
+            orders.add(new Order(rows.getLong("id"), rows.getString("item"), rows.getInt("count"), list.customer()));
         }
-        return emails;
+        return new Page<>(
+                orders, orders.stream().skip(19).map(last -> "" + last.id()).findAny());
     }
 
     /** Runs a statement, and returns its rows if it has any. A library such as JDBI can replace this method. */

@@ -1,17 +1,18 @@
 package com.example;
 
-import com.example.Shop.Email;
 import com.example.Shop.FindOrder;
 import com.example.Shop.FindStock;
+import com.example.Shop.ListOrders;
 import com.example.Shop.NoSuchOrder;
 import com.example.Shop.Order;
 import com.example.Shop.OutOfStock;
 import com.example.Shop.Place;
+import com.example.Shop.Remind;
 import com.example.Shop.Restock;
-import com.example.Shop.Sent;
 import com.example.Shop.Stock;
-import com.example.Shop.Unsent;
 import dev.pando.service.Handlers;
+import dev.pando.service.Index;
+import dev.pando.service.Page;
 import dev.pando.service.ReadTransaction;
 import dev.pando.service.Table;
 import dev.pando.service.Tables;
@@ -23,17 +24,16 @@ import dev.pando.service.Transaction;
 public final class TableShop {
     private static final Table<String, Stock> STOCK = Table.of("stock", String.class, Stock.class);
     private static final Table<Long, Order> ORDERS = Table.of("orders", Long.class, Order.class);
-    private static final Table<Long, Email> OUTBOX = Table.of("outbox", Long.class, Email.class);
-    private static final Table<String, Long> COUNTERS = Table.of("counters", String.class, Long.class);
+    private static final Index<Long, Order> BY_CUSTOMER = ORDERS.index("by-customer", String.class, Order::customer);
 
     public static final Handlers<Transaction, ReadTransaction> HANDLERS = Shop.SERVICE
-            .transactional(Tables.onHeap(STOCK, ORDERS, OUTBOX, COUNTERS))
+            .transactional(Tables.onHeap(STOCK, ORDERS).indexes(BY_CUSTOMER))
             .onCommand(Restock.class, TableShop::restock)
             .onCommand(Place.class, TableShop::place)
-            .onVoidCommand(Sent.class, (tx, sent) -> tx.remove(OUTBOX, sent.id()))
+            .onVoidCommand(Remind.class, Shop::remind)
             .onQuery(FindStock.class, (tx, find) -> stockOf(tx, find.item()))
             .onQuery(FindOrder.class, TableShop::findOrder)
-            .onQuery(Unsent.class, (tx, unsent) -> tx.scan(OUTBOX).limit(100).values());
+            .onQuery(ListOrders.class, TableShop::listOrders);
 
     private TableShop() {}
 
@@ -51,12 +51,14 @@ public final class TableShop {
         }
         tx.put(STOCK, place.item(), new Stock(place.item(), available - place.count()));
 
-        long id = tx.update(COUNTERS, "orders", 0L, last -> last + 1);
+        long id = tx.scan(ORDERS)
+                .descending()
+                .first()
+                .map(last -> last.getKey() + 1)
+                .orElse(1L);
         Order order = new Order(id, place.item(), place.count(), place.customer());
         tx.put(ORDERS, id, order);
-
-        String text = "You ordered " + order.count() + " x " + order.item() + ".";
-        tx.put(OUTBOX, id, new Email(id, order.customer(), text));
+        Shop.confirm(tx, order);
         return order;
     }
 
@@ -66,5 +68,9 @@ public final class TableShop {
 
     private static Order findOrder(ReadTransaction tx, FindOrder find) {
         return tx.get(ORDERS, find.id()).orElseThrow(() -> new NoSuchOrder(find.id()));
+    }
+
+    private static Page<Order> listOrders(ReadTransaction tx, ListOrders list) {
+        return tx.scan(BY_CUSTOMER).prefix(list.customer()).descending().page(list.token(), 20);
     }
 }

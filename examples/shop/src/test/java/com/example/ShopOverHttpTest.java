@@ -39,10 +39,11 @@ class ShopOverHttpTest {
     @BeforeEach
     void startWithThreeTeas() throws Exception {
         RaftOptions options = Raft.options().electionTimeout(Duration.ofSeconds(5));
-        cluster = TestCluster.start(TableShop.HANDLERS.register(options));
+        cluster = TestCluster.start(TableShop.HANDLERS
+                .onOutbox(Shop.EMAILS, (id, email) -> firstEmail.complete(email))
+                .register(options));
         for (Member member : cluster.members()) {
             servers.add(HttpServer.start(member, ":0", Shop.SERVICE));
-            Outbox.deliver(member, firstEmail::complete);
         }
         assertEquals(teas(3), post(0, "commands/restock", "first", "{'item':'tea','count':3}"));
     }
@@ -59,8 +60,11 @@ class ShopOverHttpTest {
         assertEquals(order, post(0, "commands/place", "a", TWO_TEAS));
         assertEquals(order, post(1, "commands/place", "a", TWO_TEAS));
         assertEquals(order, post(2, "queries/find-order", "b", "{'id':1}"));
+        assertEquals(
+                new Reply(200, "{'items':[" + order.body() + "],'next':null}"),
+                post(1, "queries/list-orders", "c", "{'customer':'ann'}"));
         assertEquals(teas(1), post(2, "queries/find-stock", "c", "{'item':'tea'}"));
-        assertEquals(new Email(1, "ann", "You ordered 2 x tea."), firstEmail.get());
+        assertEquals(new Email("ann", "You ordered 2 x tea."), firstEmail.get());
     }
 
     @Test

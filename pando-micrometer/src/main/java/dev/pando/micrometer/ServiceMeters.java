@@ -34,6 +34,8 @@ final class ServiceMeters {
 
     private volatile SharedStore.LockStatus lock = new SharedStore.LockStatus("", 0, 0);
 
+    private volatile long backlog;
+
     // Guarded by this.
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(0);
     private long refreshedNanos = System.nanoTime() - REFRESH_NANOS;
@@ -51,6 +53,12 @@ final class ServiceMeters {
         if (service.hasWriteLock()) {
             registerLock(all);
         }
+        all.tagged("machine", service.name())
+                .gauge(
+                        "pando.outbox.backlog",
+                        /* unit= */ null,
+                        "Undelivered messages in the outboxes of the service given by the machine tag.",
+                        this::readBacklog);
         for (JsonService.Request request : service.requests()) {
             String name = request.name();
             MeterSet<Member> meters = all.tagged("machine", service.name())
@@ -89,6 +97,11 @@ final class ServiceMeters {
                 /* unit= */ null,
                 "Members, and callers of declared commands, that wait for that lock.",
                 member -> readLock(member).waiting());
+    }
+
+    private long readBacklog(Member member) {
+        refreshIfDue(member);
+        return backlog;
     }
 
     private SharedStore.LockStatus readLock(Member member) {
@@ -130,6 +143,7 @@ final class ServiceMeters {
     }
 
     private void store(Overview overview) {
+        backlog = Objects.requireNonNullElse(overview.outboxBacklog(), 0L);
         lock = Objects.requireNonNullElse(overview.writeLock(), lock);
         counters = overview.requests().stream().collect(Collectors.toMap(Overview.Request::name, Function.identity()));
     }

@@ -94,7 +94,8 @@ final class PandoMetricsTest {
                             "migration=0.0",
                             "deadline=0.0",
                             "handler=0.0",
-                            "mismatch=0.0");
+                            "mismatch=0.0",
+                            "outbox=0.0");
         }
     }
 

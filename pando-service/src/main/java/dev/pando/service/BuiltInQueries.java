@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.OverloadedException;
+import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
+import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.BuiltIn;
@@ -72,7 +74,10 @@ final class BuiltInQueries {
 
     private ConcurrentQueryable.Read<JsonNode> beginOrReject(BuiltIn query, Object store) {
         return switch (query.name()) {
-            case BuiltIn.DESCRIBE -> () -> ExactJson.treeOf(describe(store));
+            case BuiltIn.DESCRIBE ->
+                store instanceof EffectStore<?, ?> effects && effects.hasAgenda() && !effects.holdsReads()
+                        ? beginDescribe(effects)
+                        : () -> ExactJson.treeOf(describe(store, null));
             case BuiltIn.PREPARE ->
                 () -> ExactJson.treeOf(prepare(ExactJson.convert(query.arguments(), BuiltIn.Unprepared.class)));
             case BuiltIn.FIND_KEY -> beginLookup(ExactJson.convert(query.arguments(), KeyLookup.class));
@@ -99,14 +104,23 @@ final class BuiltInQueries {
         return "The data of " + service + " is neither in tables nor in SQLite, so only its own queries can read it.";
     }
 
-    private Overview describe(Object store) {
+    private <V> ConcurrentQueryable.Read<JsonNode> beginDescribe(EffectStore<?, V> store) {
+        return store.beginRead(
+                state -> ExactJson.treeOf(describe(store, new StoredAgenda(store.agendaOf(state)).backlog())));
+    }
+
+    private Overview describe(Object store, @Nullable Long outboxBacklog) {
         String data = "none";
         if (store instanceof Browsable browsable) {
             data = browsable.hasSql() ? "sql" : "tables";
         }
         List<Overview.Request> requests = stats.stream().map(RequestStats::read).toList();
         return new Overview(
-                service.name(), data, requests, store instanceof SharedStore shared ? shared.lockStatus() : null);
+                service.name(),
+                data,
+                requests,
+                store instanceof SharedStore shared ? shared.lockStatus() : null,
+                outboxBacklog);
     }
 
     private BuiltIn.Prepared prepare(BuiltIn.Unprepared request) {

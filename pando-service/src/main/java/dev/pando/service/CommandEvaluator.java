@@ -142,7 +142,7 @@ final class CommandEvaluator<W> {
     private Effect handle(TransactionBatch batch, HandlerRun run, Request request) {
         byte[] changes;
         try {
-            changes = changesOf(run, request);
+            changes = changesOf(batch, run, request);
         } catch (Throwable thrown) { // the store has undone the handler, so even an Error fails only this command
             return failure(batch, run, request, thrown);
         }
@@ -156,12 +156,12 @@ final class CommandEvaluator<W> {
         return evaluated.changes();
     }
 
-    private byte[] changesOf(HandlerRun run, Request request) throws Exception {
+    private byte[] changesOf(TransactionBatch batch, HandlerRun run, Request request) throws Exception {
         if (request.type.isOfStore() && store instanceof SharedStore shared) {
             return changesOfOwn(shared, run, request);
         }
         try {
-            return store.evaluate(run, run.abandonable(state -> {
+            return store.evaluate(run, run.abandonable(batch.agendaOf(run), state -> {
                 Object value = stats.apply(request.type)
                         .time(() -> handlers.ofCommand(request.type).handle(state, request.command, run));
                 Outcome result = new Outcome.Result(request.type.name(), value, null);

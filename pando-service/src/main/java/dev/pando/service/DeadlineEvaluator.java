@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the deadlines of a transactional service on the leader. Each leader finds the next deadline in the state, with
+ * Runs one kind of deadlines of a transactional service on the leader. Each leader finds the next deadline in the state, with
  * its own release's code, so the log does not hold it. Runs on the state machine thread.
  */
 final class DeadlineEvaluator<W, V> {
@@ -38,7 +38,7 @@ final class DeadlineEvaluator<W, V> {
     private static final long FIRST_BACKOFF_MS = 1_000;
     private static final long MAX_BACKOFF_MS = 60_000;
 
-    private final @Nullable Deadlines<W, V> deadlines;
+    private final Deadlines<W, V> deadlines;
     private final Service service;
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
@@ -63,6 +63,10 @@ final class DeadlineEvaluator<W, V> {
     private long runsAtOneTime;
 
     private boolean hasHandlerChangedState;
+    private boolean hasOwnChange;
+
+    /** Whether the status shows a failure of these deadlines, and not only of another kind. */
+    private boolean hasReported;
 
     /** The last row that has failed, after which the search continues until the retry; null if none has. */
     private byte @Nullable [] failedRow;
@@ -73,15 +77,27 @@ final class DeadlineEvaluator<W, V> {
     /** 0 unless something has failed. */
     private long backoffMs;
 
-    DeadlineEvaluator(Handlers<W, V> handlers, EffectStore<W, V> store, long timeoutNanos) {
-        this.deadlines = handlers.deadlines();
-        this.service = handlers.service();
+    DeadlineEvaluator(Deadlines<W, V> deadlines, Service service, EffectStore<W, V> store, long timeoutNanos) {
+        this.deadlines = deadlines;
+        this.service = service;
         this.store = store;
         this.timeoutNanos = timeoutNanos;
     }
 
-    void stateChanged() {
+    private void stateChanged() {
         isStale = true;
+    }
+
+    /** Called after any handler has changed the state. */
+    void afterChange() {
+        isStale |= deadlines.takeChange();
+    }
+
+    /** Returns whether a handler of these deadlines has changed the state since the last call. */
+    boolean takeOwnChange() {
+        boolean hasChanged = hasOwnChange;
+        hasOwnChange = false;
+        return hasChanged;
     }
 
     void endBackoff() {
@@ -100,20 +116,21 @@ final class DeadlineEvaluator<W, V> {
 
     /** Gives the deadlines their turn before a command. */
     void beforeCommand(TransactionBatch batch) {
-        if (deadlines != null) {
+        if (!deadlines.isIdle()) {
             runTurn(batch);
             share.commandStarts(batch.leader.nanoTime());
         }
     }
 
     private void runTurn(TransactionBatch batch) {
-        if (deadlines == null) {
+        if (deadlines.isIdle()) {
+            succeeded(batch);
             return;
         }
         share.beginTurn(batch.leader.nanoTime(), batch.leader.hasCommands());
         boolean isFirst = true;
         while (share.mayRun() && runsInBatch < MAX_RUNS_PER_BATCH && bytesInBatch < MAX_BYTES_PER_BATCH) {
-            long dueMs = findNext(deadlines, batch);
+            long dueMs = findNext(batch);
             if (dueMs > batch.leader.basis().timeMs() || (!isFirst && !hasMovedOn())) {
                 return;
             }
@@ -121,15 +138,15 @@ final class DeadlineEvaluator<W, V> {
             if (lockWaitMs > 0) {
                 return;
             }
-            handleNext(deadlines, batch);
+            handleNext(batch);
             share.charge(batch.leader.nanoTime());
             isFirst = false;
         }
     }
 
-    private void handleNext(Deadlines<W, V> code, TransactionBatch batch) {
+    private void handleNext(TransactionBatch batch) {
         HandlerRun run = batch.startRun(timeoutNanos, 0);
-        long nowMs = code.areDates() ? Math.max(next.timeMs(), run.dateMs()) : run.timeMs();
+        long nowMs = deadlines.areDates() ? Math.max(next.timeMs(), run.dateMs()) : run.timeMs();
         Due due = next;
         runsAtOneTime = due.timeMs() == handled.timeMs() ? runsAtOneTime + 1 : 1;
         runsInBatch++;
@@ -139,7 +156,8 @@ final class DeadlineEvaluator<W, V> {
         byte[] changes;
         try {
             run.admit(new Handler(HANDLER, due.row() == null ? null : ByteBuffer.wrap(due.row())));
-            changes = store.evaluate(run, run.abandonable(state -> code.handle(state, due, nowMs, run)));
+            changes = store.evaluate(
+                    run, run.abandonable(batch.agendaOf(run), state -> deadlines.handle(state, due, nowMs, run)));
         } catch (Throwable thrown) {
             failed(batch, run, run.causeOf(thrown), due.row());
             return;
@@ -151,6 +169,7 @@ final class DeadlineEvaluator<W, V> {
             batch.leader.addEffect(encoded);
             bytesInBatch += encoded.length;
             hasHandlerChangedState = true;
+            hasOwnChange = true;
             stateChanged();
         }
     }
@@ -178,11 +197,11 @@ final class DeadlineEvaluator<W, V> {
 
     /** Returns when the next batch is due for a deadline. */
     long nextBatchMs(TransactionBatch batch) {
-        if (deadlines == null) {
+        if (deadlines.isIdle()) {
             return StateMachine.NO_DEADLINE;
         }
         share.commandEnds(batch.leader.nanoTime());
-        long dueMs = findNext(deadlines, batch);
+        long dueMs = findNext(batch);
         if (lockWaitMs > 0 && store instanceof SharedStore shared) { // the batch that frees the lock gets here too
             return Math.max(dueMs, batch.leader.basis().timeMs() + (shared.isOpenToHandlers() ? 0 : lockWaitMs));
         }
@@ -193,9 +212,9 @@ final class DeadlineEvaluator<W, V> {
     }
 
     /** Returns the replicated time of the next deadline or retry. Later rows precede a retry, so that none starves. */
-    private long findNext(Deadlines<W, V> code, TransactionBatch batch) {
+    private long findNext(TransactionBatch batch) {
         long nowMs = batch.leader.basis().timeMs();
-        long dueMs = lookUp(code, batch);
+        long dueMs = lookUp(batch);
         if (failedRow == null || dueMs <= nowMs) {
             return dueMs;
         }
@@ -204,37 +223,37 @@ final class DeadlineEvaluator<W, V> {
         }
         failedRow = null;
         stateChanged();
-        return lookUp(code, batch);
+        return lookUp(batch);
     }
 
-    private long lookUp(Deadlines<W, V> code, TransactionBatch batch) {
+    private long lookUp(TransactionBatch batch) {
         long nowMs = batch.leader.basis().timeMs();
         if (failedRow == null && nowMs < retryAtMs) {
             return retryAtMs;
         }
         if (!isStale) {
-            return replicatedTimeOfNext(code, batch);
+            return replicatedTimeOfNext(batch);
         }
         HandlerRun run = batch.startRun(timeoutNanos, 0);
         byte[] afterRow = failedRow;
         failIfAbandoned(batch, run, null);
         try {
             run.admit(LOOKUP);
-            next = store.inspect(run, state -> code.next(state, afterRow));
+            next = store.inspect(run, state -> deadlines.next(state, afterRow));
         } catch (Throwable thrown) {
             failed(batch, run, run.causeOf(thrown), null);
             return retryAtMs;
         }
         isStale = false;
-        long dueMs = replicatedTimeOfNext(code, batch);
+        long dueMs = replicatedTimeOfNext(batch);
         if (dueMs > nowMs) {
             succeeded(batch); // a command may have removed a failing deadline
         }
         return dueMs;
     }
 
-    private long replicatedTimeOfNext(Deadlines<W, V> code, TransactionBatch batch) {
-        if (!code.areDates() || next.timeMs() == StateMachine.NO_DEADLINE) {
+    private long replicatedTimeOfNext(TransactionBatch batch) {
+        if (!deadlines.areDates() || next.timeMs() == StateMachine.NO_DEADLINE) {
             return next.timeMs();
         }
         long dateMs = batch.leader.dateMs();
@@ -243,7 +262,8 @@ final class DeadlineEvaluator<W, V> {
     }
 
     private void succeeded(TransactionBatch batch) {
-        if (failedRow == null) {
+        if (hasReported && (failedRow == null || deadlines.isIdle())) {
+            hasReported = false;
             endBackoff();
             batch.leader.clearFailure(Failure.Kind.DEADLINE);
         }
@@ -256,8 +276,10 @@ final class DeadlineEvaluator<W, V> {
         }
         failedRow = row;
         stateChanged();
-        String summary = "A deadline of " + service + " failed, and changed nothing. Commands continue, and the leader"
-                + " retries the deadline. Correct the data or the deadline's code.";
+        String summary =
+                deadlines.noun() + " of " + service + " failed, and changed nothing. Commands continue, and the"
+                        + " leader retries it. Correct the data or its code.";
+        hasReported = true;
         batch.leader.reportFailure(Failure.Kind.DEADLINE, summary, cause);
     }
 

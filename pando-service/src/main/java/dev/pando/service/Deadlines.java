@@ -3,7 +3,6 @@ package dev.pando.service;
 import dev.pando.CommandContext;
 import dev.pando.StateMachine;
 import dev.pando.internal.service.AbandonableRun;
-import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -27,15 +26,19 @@ interface Deadlines<W, V> {
 
     void handle(W state, Due due, long nowMs, CommandContext context) throws Exception;
 
-    /** Rounds up, so that a handler never runs before its deadline. */
-    static long epochMsOf(Instant deadline) {
-        if (deadline.isBefore(Instant.EPOCH)) {
-            return 0;
-        }
-        if (deadline.isAfter(Instant.ofEpochMilli(StateMachine.NO_DEADLINE))) {
-            return StateMachine.NO_DEADLINE;
-        }
-        return deadline.plusMillis(1).minusNanos(1).toEpochMilli();
+    /** Returns whether nothing can be due, so that the leader need not search. */
+    default boolean isIdle() {
+        return false;
+    }
+
+    /** Returns whether the handlers since the last call may have changed the next deadline. */
+    default boolean takeChange() {
+        return true;
+    }
+
+    /** Names a deadline for the status, as the subject of a sentence. */
+    default String noun() {
+        return "A deadline";
     }
 
     /**

@@ -17,7 +17,8 @@ final class DueReader extends TableReader {
         this.handled = handled;
     }
 
-    Iterator<Row> scanDue(byte[] lowest, byte[] end) {
-        return handled.scan(rows, lowest, end, /* isDescending= */ false);
+    @Override
+    Iterator<Row> scanRows(byte[] lowest, byte[] end, boolean isDescending) {
+        return handled.scan(rows, lowest, end, isDescending);
     }
 }

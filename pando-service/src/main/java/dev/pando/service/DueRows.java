@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.CommandContext;
+import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
 import java.util.Iterator;
@@ -19,16 +20,16 @@ record DueRows<W, V, K, T>(Table<K, T> table, Handlers.VoidContextHandler<W, Map
     /** Decodes only the instant, so that a row of a later release fails alone. */
     @Override
     public Due next(V state, byte @Nullable [] afterRow) {
-        DueReader transaction = (DueReader) state;
+        TableReader transaction = (TableReader) state;
         transaction.open(table);
         byte[] start = table.keys().start();
         byte[] from = afterRow == null ? start : KeyCodec.endOf(afterRow);
-        Iterator<Row> rows = transaction.scanDue(from, KeyCodec.endOf(start));
+        Iterator<Row> rows = transaction.scanRows(from, KeyCodec.endOf(start), /* isDescending= */ false);
         if (!rows.hasNext()) {
             return Due.NEVER;
         }
         byte[] key = rows.next().key();
-        return new Due(Deadlines.epochMsOf(table.keys().firstInstantOf(key)), key);
+        return new Due(StoredAgenda.epochMsOf(table.keys().firstInstantOf(key)), key);
     }
 
     @Override

@@ -7,8 +7,11 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
+import dev.pando.service.agenda.StoredAgenda;
+import dev.pando.service.values.RowJson;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +42,11 @@ public final class Handlers<W, V> {
     private final Placement<W, V> placement;
     private final Map<Class<?>, ContextHandler<W, Object, ?>> commands;
     private final Map<Class<?>, Handler<V, Object, ?>> queries;
-    private final @Nullable Deadlines<W, V> deadlines;
+    private final Later<W, V> later;
+
+    /** The work that no caller starts. */
+    private record Later<W, V>(
+            @Nullable Deadlines<W, V> deadlines, List<Schedules.Job> jobs, List<OutboxRoute<?>> outboxes) {}
 
     /** Handles a command or a query. */
     @FunctionalInterface
@@ -71,7 +78,7 @@ public final class Handlers<W, V> {
     }
 
     Handlers(Service service, Placement<W, V> placement) {
-        this(service, placement, Map.of(), Map.of(), null);
+        this(service, placement, Map.of(), Map.of(), new Later<>(null, List.of(), List.of()));
     }
 
     private Handlers(
@@ -79,12 +86,12 @@ public final class Handlers<W, V> {
             Placement<W, V> placement,
             Map<Class<?>, ContextHandler<W, Object, ?>> commands,
             Map<Class<?>, Handler<V, Object, ?>> queries,
-            @Nullable Deadlines<W, V> deadlines) {
+            Later<W, V> later) {
         this.service = service;
         this.placement = placement;
         this.commands = commands;
         this.queries = queries;
-        this.deadlines = deadlines;
+        this.later = later;
     }
 
     public Service service() {
@@ -118,7 +125,7 @@ public final class Handlers<W, V> {
     }
 
     private Handlers<W, V> withCommand(Class<?> type, ContextHandler<W, Object, @Nullable Object> handler) {
-        return new Handlers<>(service, placement, adding(commands, type, handler), queries, deadlines);
+        return new Handlers<>(service, placement, adding(commands, type, handler), queries, later);
     }
 
     /** @throws IllegalArgumentException if the query is not declared, or already has a handler */
@@ -126,7 +133,7 @@ public final class Handlers<W, V> {
             Class<Q> type, Handler<V, Q, R> handler) {
         Objects.requireNonNull(handler, "handler");
         Handler<V, Object, R> untyped = (state, query) -> handler.handle(state, type.cast(query));
-        return new Handlers<>(service, placement, commands, adding(queries, type, untyped), deadlines);
+        return new Handlers<>(service, placement, commands, adding(queries, type, untyped), later);
     }
 
     private <H> Map<Class<?>, H> adding(Map<Class<?>, H> handlers, Class<?> type, H handler) {
@@ -137,6 +144,57 @@ public final class Handlers<W, V> {
         Map<Class<?>, H> more = new HashMap<>(handlers);
         more.put(type, handler);
         return more;
+    }
+
+    /**
+     * Declares a job that runs a command at each multiple of an interval since the epoch, so a daily one runs at midnight
+     * UTC. It runs once in the cluster, and only once after an outage. See {@link Agenda#schedule} for failures.
+     *
+     * @param id identifies the job across releases
+     * @throws IllegalArgumentException if the id is invalid or in use, or the command is not declared
+     * @throws IllegalStateException unless the service is transactional
+     * @since 0.7
+     */
+    public Handlers<W, V> every(String id, Duration interval, Command<?> command) {
+        requireTransactional("every()");
+        StoredAgenda.checkId(Objects.requireNonNull(id, "id"));
+        RequestType unused = service.declarations().request(command.getClass());
+        if (interval.toMillis() < 1
+                || later.jobs.stream().anyMatch(job -> job.id().equals(id))) {
+            throw new IllegalArgumentException(
+                    "The job '" + id + "' needs an id of its own, and an interval of at least 1 ms.");
+        }
+        List<Schedules.Job> jobs = new ArrayList<>(later.jobs);
+        jobs.add(new Schedules.Job(id, interval.toMillis(), command));
+        return new Handlers<>(
+                service, placement, commands, queries, new Later<>(later.deadlines, jobs, later.outboxes));
+    }
+
+    /**
+     * Delivers an outbox's messages on the leader, after their commit and at least once. They arrive one at a time, in
+     * the order of their commits. If the delivery throws, later messages continue, and the leader retries that one.
+     *
+     * @throws IllegalArgumentException if the outbox already has a delivery, or the mapper cannot handle its type
+     * @throws IllegalStateException unless the service is transactional
+     * @since 0.7
+     */
+    public <M> Handlers<W, V> onOutbox(Outbox<M> outbox, Outbox.Delivery<M> delivery) {
+        requireTransactional("onOutbox()");
+        Objects.requireNonNull(delivery, "delivery");
+        if (later.outboxes.stream().anyMatch(route -> route.outbox().name.equals(outbox.name))) {
+            throw new IllegalArgumentException("The " + outbox + " already has a delivery.");
+        }
+        List<OutboxRoute<?>> routes = new ArrayList<>(later.outboxes);
+        routes.add(new OutboxRoute<>(
+                outbox, new RowJson<>(outbox.type, service.declarations().mapper()), delivery));
+        return new Handlers<>(service, placement, commands, queries, new Later<>(later.deadlines, later.jobs, routes));
+    }
+
+    private void requireTransactional(String method) {
+        if (!(placement instanceof TransactionalPlacement)) {
+            throw new IllegalStateException(
+                    method + " needs a service that is implemented with Service.transactional().");
+        }
     }
 
     /**
@@ -193,7 +251,7 @@ public final class Handlers<W, V> {
                             + " a clock. Use onDeadline(), or implement it with Service.transactional().");
         }
         return withDeadlines(new Deadlines.Computed<>(
-                state -> next.run(state).map(Deadlines::epochMsOf).orElse(StateMachine.NO_DEADLINE),
+                state -> next.run(state).map(StoredAgenda::epochMsOf).orElse(StateMachine.NO_DEADLINE),
                 (state, nowMs, context) -> handler.handle(state, Instant.ofEpochMilli(nowMs), context),
                 /* areDates= */ true));
     }
@@ -215,11 +273,11 @@ public final class Handlers<W, V> {
     }
 
     private Handlers<W, V> withDeadlines(Deadlines<W, V> added) {
-        if (deadlines != null) {
+        if (later.deadlines != null) {
             throw new IllegalArgumentException("Service '" + service.name() + "' already has a handler for deadlines."
                     + " Handle all kinds of deadlines in that one.");
         }
-        return new Handlers<>(service, placement, commands, queries, added);
+        return new Handlers<>(service, placement, commands, queries, new Later<>(added, later.jobs, later.outboxes));
     }
 
     /**
@@ -240,7 +298,7 @@ public final class Handlers<W, V> {
                     + " timeout, implement it with Service.transactional().");
         }
         Placement<W, V> changed = new TransactionalPlacement<>(current.provider(), timeout);
-        return new Handlers<>(service, changed, commands, queries, deadlines);
+        return new Handlers<>(service, changed, commands, queries, later);
     }
 
     /**
@@ -279,6 +337,14 @@ public final class Handlers<W, V> {
     }
 
     @Nullable Deadlines<W, V> deadlines() {
-        return deadlines;
+        return later.deadlines;
+    }
+
+    List<Schedules.Job> jobs() {
+        return later.jobs;
+    }
+
+    List<OutboxRoute<?>> outboxes() {
+        return later.outboxes;
     }
 }

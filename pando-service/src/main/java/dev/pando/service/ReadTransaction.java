@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,4 +18,23 @@ public interface ReadTransaction {
 
     /** Returns a scan of all rows in ascending order of their keys, which its methods can narrow. */
     <K, V> Scan<K, V> scan(Table<K, V> table);
+
+    /**
+     * Returns a scan of a table's rows in the order of an index, and then of their keys. Its bounds and its prefix apply
+     * to the index key, and a prefix never matches only a part of a text.
+     *
+     * @since 0.7
+     */
+    default <K, V> Scan<K, V> scan(Index<K, V> index) {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+
+    /**
+     * See {@link Agenda#scheduled}.
+     *
+     * @since 0.7
+     */
+    default List<Agenda.Scheduled> scheduled(String idPrefix, int limit) {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
 }

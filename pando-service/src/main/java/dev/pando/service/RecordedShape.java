@@ -1,13 +1,9 @@
 package dev.pando.service;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.service.tables.KeyShape;
 import dev.pando.service.values.Fingerprint;
-import dev.pando.service.values.JsonType;
 import dev.pando.service.values.RowShape;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +23,6 @@ import java.util.TreeMap;
 @JsonIgnoreProperties(ignoreUnknown = true)
 record RecordedShape(KeyShape key, RowShape value, List<Long> releases, SortedMap<String, String> newNames) {
     private static final int MAX_RELEASES = 32;
-    private static final ObjectMapper JSON = new ObjectMapper(JsonType.newFactory());
 
     static RecordedShape first(KeyShape key, RowShape value) {
         return new RecordedShape(key, value, List.of(checksumOf(key, value)), new TreeMap<>());
@@ -51,26 +46,14 @@ record RecordedShape(KeyShape key, RowShape value, List<Long> releases, SortedMa
     /** Leaves out the texts of other releases' constants, which grow after a release has led. */
     private static long checksumOf(KeyShape key, RowShape value) {
         List<?> constants = key.parts().stream().map(KeyShape.Part::constants).toList();
-        return Fingerprint.ofBytes(write(List.of(key.toString(), constants, value)));
+        return Fingerprint.ofBytes(OwnRows.encode(List.of(key.toString(), constants, value)));
     }
 
     byte[] encode() {
-        return write(this);
-    }
-
-    private static byte[] write(Object value) {
-        try {
-            return JSON.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return OwnRows.encode(this);
     }
 
     static RecordedShape decode(byte[] encoded) {
-        try {
-            return JSON.readValue(encoded, RecordedShape.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException("The recorded shape of a table does not decode.", e);
-        }
+        return OwnRows.decode(encoded, RecordedShape.class);
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.service;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +65,7 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
      * Keeps the keys that follow a key in the scan's direction, for paging.
      *
      * @param last the last key of the previous page; empty for the first page
+     * @throws IllegalStateException on an {@link Index}, which needs {@link #page} instead
      */
     Scan<K, V> continueAfter(Optional<K> last);
 
@@ -85,6 +87,27 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
      * @since 0.7
      */
     default Scan<K, V> unreadable() {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+
+    /**
+     * Returns some values, and a token for those that follow. The token names a position, so rows that change between
+     * two pages make the scan skip or repeat no other row. It is not secret, and reveals the last row's key.
+     *
+     * @param token the {@link Page#next} of the previous page of an equal scan; empty for the first page
+     * @throws CommandRejectedException if the size is not positive, or the token does not come from this table or index
+     * @since 0.7
+     */
+    default Page<V> page(Optional<String> token, int size) {
+        return page(token, size, (key, value) -> value);
+    }
+
+    /**
+     * Like {@link #page(Optional, int)}, with an item that a function builds from each row.
+     *
+     * @since 0.7
+     */
+    default <T> Page<T> page(Optional<String> token, int size, BiFunction<? super K, ? super V, T> item) {
         throw new UnsupportedOperationException("Only Pando implements this interface.");
     }
 

@@ -2,6 +2,8 @@ package dev.pando.service;
 
 import dev.pando.service.tables.KeyCodec;
 import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declares a sorted map from keys to values, which a service with {@link Tables} stores. A table holds no data itself,
@@ -54,6 +56,30 @@ public final class Table<K, V> {
 
     public String name() {
         return name;
+    }
+
+    /**
+     * Declares an index, by which a scan finds rows in the order of another key.
+     *
+     * @param name follows the rules for a table's name. When you change the function, choose a new name
+     * @param keyType any type that a table's key can have
+     * @param key returns a value's index key, or null to leave its row out. It must depend only on that value
+     * @throws IllegalArgumentException if the name or the type is not allowed
+     * @since 0.7
+     */
+    @SuppressWarnings("unchecked") // the function returns only keys of that type
+    public <I> Index<K, V> index(String name, Class<I> keyType, Function<? super V, ? extends @Nullable I> key) {
+        Objects.requireNonNull(keyType, "keyType");
+        Objects.requireNonNull(key, "key");
+        try {
+            Declarations.checkName(Objects.requireNonNull(name, "name"));
+            String storedName = this.name + "@" + name;
+            return new Index<>(
+                    this, storedName, new KeyCodec<>(storedName, (Class<Object>) keyType), key, /* isUnique= */ false);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "Cannot declare index '" + name + "' of " + this + ". " + e.getMessage(), e);
+        }
     }
 
     KeyCodec<K> keys() {

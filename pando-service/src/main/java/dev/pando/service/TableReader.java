@@ -1,12 +1,17 @@
 package dev.pando.service;
 
+import dev.pando.CommandRejectedException;
 import dev.pando.internal.limit.CallMemory;
+import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
+import dev.pando.service.tables.Tree;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The transaction of a query or of a deadline's lookup. It has no method that writes, so no cast can make it write. */
 class TableReader implements ReadTransaction {
@@ -22,9 +27,9 @@ class TableReader implements ReadTransaction {
     private volatile boolean isEnded;
 
     /** The tables of one open store, by their names. */
-    record Catalog(Map<String, TableCodec<?, ?>> codecs, CallMemory memory) {
-        Catalog(Map<String, TableCodec<?, ?>> codecs) {
-            this(codecs, CallMemory.PROCESS);
+    record Catalog(Map<String, TableCodec<?, ?>> codecs, Indexes indexes, CallMemory memory) {
+        Catalog(Map<String, TableCodec<?, ?>> codecs, Indexes indexes) {
+            this(codecs, indexes, CallMemory.PROCESS);
         }
     }
 
@@ -96,5 +101,46 @@ class TableReader implements ReadTransaction {
     @Override
     public final <K, V> Scan<K, V> scan(Table<K, V> table) {
         return TableScan.ofAll(this, open(table));
+    }
+
+    @Override
+    public final <K, V> Scan<K, V> scan(Index<K, V> index) {
+        return TableScan.ofIndex(
+                this,
+                open(Objects.requireNonNull(index, "index").table),
+                indexes().find(index));
+    }
+
+    Indexes indexes() {
+        return catalog.indexes;
+    }
+
+    /** Scans a range of an index's entries. It never reads those of an incomplete index. */
+    final <K, V> Iterator<Row> scanEntries(Index<K, V> index, byte[] lowest, byte[] end, boolean isDescending) {
+        OpenIndex<K, V> current = indexes().find(index);
+        if (current.isComplete()) {
+            return scanRows(lowest, end, isDescending);
+        }
+        Tree computed = computedEntries(current, open(index.table));
+        if (computed == null) {
+            throw new CommandRejectedException(
+                    "The " + index + " is not complete yet. Retry once the leader has the release"
+                            + " that declares it, and has filled it. The status shows if that fails.");
+        }
+        return computed.scan(lowest, end, isDescending);
+    }
+
+    /** See {@link OpenIndex#compute}. */
+    final <K, V> @Nullable Tree computedEntries(OpenIndex<K, V> index, TableCodec<K, V> codec) {
+        return index.isOfLargeTable() ? null : index.compute(rows(), codec, limits);
+    }
+
+    @Override
+    public final List<Agenda.Scheduled> scheduled(String idPrefix, int limit) {
+        return agenda().scheduled(idPrefix, limit);
+    }
+
+    final Agenda agenda() {
+        return new StoredAgenda(new TableAgenda(this));
     }
 }

@@ -1,8 +1,10 @@
 package dev.pando.service;
 
+import dev.pando.CommandRejectedException;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
-import dev.pando.service.tables.RowIterator;
+import dev.pando.service.tables.Rows;
+import dev.pando.service.tables.StoredKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -30,6 +33,9 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     private final TableReader transaction;
     private final TableCodec<K, V> codec;
+
+    /** Null for a scan in the order of the table's own keys. Otherwise the ranges are those of the entries. */
+    private final @Nullable OpenIndex<K, V> index;
 
     private final Range ascending;
 
@@ -58,9 +64,14 @@ final class TableScan<K, V> implements Scan<K, V> {
         }
     }
 
+    /** @param position the key of the row, or of its entry in an index */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Found(byte[] position, Row row) {}
+
     private TableScan(
             TableReader transaction,
             TableCodec<K, V> codec,
+            @Nullable OpenIndex<K, V> index,
             Range ascending,
             Range descending,
             boolean isDescending,
@@ -68,6 +79,7 @@ final class TableScan<K, V> implements Scan<K, V> {
             @Nullable Predicate<Row> filter) {
         this.transaction = transaction;
         this.codec = codec;
+        this.index = index;
         this.ascending = ascending;
         this.descending = descending;
         this.isDescending = isDescending;
@@ -76,13 +88,21 @@ final class TableScan<K, V> implements Scan<K, V> {
     }
 
     static <K, V> Scan<K, V> ofAll(TableReader transaction, TableCodec<K, V> codec) {
-        byte[] start = codec.keys().start();
+        return of(transaction, codec, null, codec.keys().start());
+    }
+
+    static <K, V> Scan<K, V> ofIndex(TableReader transaction, TableCodec<K, V> codec, OpenIndex<K, V> index) {
+        return of(transaction, codec, index, index.keys().start());
+    }
+
+    private static <K, V> Scan<K, V> of(
+            TableReader transaction, TableCodec<K, V> codec, @Nullable OpenIndex<K, V> index, byte[] start) {
         Range all = new Range(start, KeyCodec.endOf(start));
-        return new TableScan<>(transaction, codec, all, all, /* isDescending= */ false, Long.MAX_VALUE, null);
+        return new TableScan<>(transaction, codec, index, all, all, /* isDescending= */ false, Long.MAX_VALUE, null);
     }
 
     private TableScan<K, V> within(Range ifAscending, Range ifDescending) {
-        return new TableScan<>(transaction, codec, ifAscending, ifDescending, isDescending, maxRows, filter);
+        return new TableScan<>(transaction, codec, index, ifAscending, ifDescending, isDescending, maxRows, filter);
     }
 
     private TableScan<K, V> startingAt(byte[] bound) {
@@ -100,12 +120,19 @@ final class TableScan<K, V> implements Scan<K, V> {
     private byte[] encode(Object first, Object... further) {
         List<Object> components = new ArrayList<>(Arrays.asList(further));
         components.add(0, first);
-        return keyCodec().encodeComponents(components);
+        return index == null
+                ? keyCodec().encodeComponents(components)
+                : index.keys().encodeKeyOrComponents(components);
+    }
+
+    /** On an index, the compiler chooses the method for a key whenever the index key has the same type. */
+    private byte[] boundOf(K key) {
+        return index == null ? keyCodec().encode(key) : index.keys().encodeKeyOrComponents(Arrays.<Object>asList(key));
     }
 
     @Override
     public Scan<K, V> from(K key) {
-        return startingAt(keyCodec().encode(key));
+        return startingAt(boundOf(key));
     }
 
     @Override
@@ -115,7 +142,7 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public Scan<K, V> after(K key) {
-        return startingAt(KeyCodec.endOf(keyCodec().encode(key)));
+        return startingAt(KeyCodec.endOf(boundOf(key)));
     }
 
     @Override
@@ -125,7 +152,7 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public Scan<K, V> through(K key) {
-        return endingAt(KeyCodec.endOf(keyCodec().encode(key)));
+        return endingAt(KeyCodec.endOf(boundOf(key)));
     }
 
     @Override
@@ -135,7 +162,7 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public Scan<K, V> before(K key) {
-        return endingAt(keyCodec().encode(key));
+        return endingAt(boundOf(key));
     }
 
     @Override
@@ -145,22 +172,51 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public Scan<K, V> prefix(Object... components) {
-        byte[] prefix = keyCodec().encodePrefix(Arrays.asList(components));
+        List<Object> leading = Arrays.asList(components);
+        byte[] prefix =
+                index == null ? keyCodec().encodePrefix(leading) : index.keys().encodeKeyOrComponents(leading);
         return startingAt(prefix).endingAt(KeyCodec.endOf(prefix));
     }
 
     @Override
     public Scan<K, V> continueAfter(Optional<K> last) {
-        if (last.isEmpty()) {
-            return this;
+        if (index != null) {
+            throw new IllegalStateException(
+                    "A row's key does not tell its place in the " + index.index() + ". Use page().");
         }
-        byte[] key = keyCodec().encode(last.get());
-        return within(ascending.from(KeyCodec.endOf(key)), descending.before(key));
+        return last.isEmpty() ? this : following(keyCodec().encode(last.get()));
+    }
+
+    private TableScan<K, V> following(byte[] position) {
+        return within(ascending.from(KeyCodec.endOf(position)), descending.before(position));
+    }
+
+    @Override
+    public <T> Page<T> page(Optional<String> token, int size, BiFunction<? super K, ? super V, T> item) {
+        if (size < 1) {
+            throw new CommandRejectedException("The size of a page must be positive, but was " + size + ".");
+        }
+        byte[] start = index == null ? keyCodec().start() : index.keys().start();
+        TableScan<K, V> rest = token.filter(text -> !text.isEmpty())
+                .map(text -> following(PageTokens.decode(text, start)))
+                .orElse(this);
+        List<T> items = new ArrayList<>();
+        byte[] position = start;
+        long heldBytes = 0;
+        Iterator<Found> rows = rest.find();
+        while (items.size() < size && rows.hasNext()) {
+            Found found = rows.next();
+            heldBytes = reserve(heldBytes, entryBytesOf(found.row));
+            items.add(item.apply(keyOf(found.row), valueOf(found.row)));
+            position = found.position;
+        }
+        return new Page<>(items, rows.hasNext() ? Optional.of(PageTokens.encode(position, start)) : Optional.empty());
     }
 
     @Override
     public Scan<K, V> descending() {
-        return new TableScan<>(transaction, codec, ascending, descending, /* isDescending= */ true, maxRows, filter);
+        return new TableScan<>(
+                transaction, codec, index, ascending, descending, /* isDescending= */ true, maxRows, filter);
     }
 
     @Override
@@ -169,7 +225,7 @@ final class TableScan<K, V> implements Scan<K, V> {
             throw new IllegalArgumentException("A scan's limit must be 0 or more, but was " + rows + ".");
         }
         return new TableScan<>(
-                transaction, codec, ascending, descending, isDescending, Math.min(maxRows, rows), filter);
+                transaction, codec, index, ascending, descending, isDescending, Math.min(maxRows, rows), filter);
     }
 
     @Override
@@ -186,6 +242,7 @@ final class TableScan<K, V> implements Scan<K, V> {
         return new TableScan<>(
                 transaction,
                 codec,
+                index,
                 ascending,
                 descending,
                 isDescending,
@@ -197,53 +254,83 @@ final class TableScan<K, V> implements Scan<K, V> {
         return transaction.equals(owner);
     }
 
+    TableCodec<K, V> codec() {
+        return codec;
+    }
+
     Iterator<Row> encodedRows() {
         return read(row -> row);
     }
 
-    private Iterator<Row> rowsIn(Range range) {
-        Iterator<Row> all = transaction.scanRows(range.lowest, range.end, isDescending);
-        Predicate<Row> condition = filter;
-        if (condition == null) {
-            return all;
-        }
-        return new RowIterator() {
-            @Override
-            protected @Nullable Row advance() {
-                while (all.hasNext()) {
-                    transaction.requireUsable();
-                    Row row = all.next();
-                    if (condition.test(row)) {
-                        return row;
-                    }
-                }
-                return null;
-            }
-        };
+    private Iterator<Found> find() {
+        return read(Found::new);
     }
 
     private <T> Iterator<T> read(Function<Row, T> decoder) {
-        transaction.requireUsable();
+        return read((position, row) -> decoder.apply(row));
+    }
+
+    private Iterator<Row> positions() {
         Range range = isDescending ? descending : ascending;
-        Iterator<Row> rows = range.isEmpty() ? Collections.emptyIterator() : rowsIn(range);
+        if (range.isEmpty()) {
+            return Collections.emptyIterator();
+        }
+        return index == null
+                ? transaction.scanRows(range.lowest, range.end, isDescending)
+                : transaction.scanEntries(index.index(), range.lowest, range.end, isDescending);
+    }
+
+    /** @param decoder receives a row's place in the scan's order, and the row */
+    private <T> Iterator<T> read(BiFunction<byte[], Row, T> decoder) {
+        transaction.requireUsable();
+        Rows atStart = transaction.rows();
+        Iterator<Row> positions = positions();
         return new Iterator<>() {
             private long rowsLeft = maxRows;
+            private @Nullable Row row;
+            private byte[] position = {};
 
             @Override
             public boolean hasNext() {
                 transaction.requireUsable();
-                return rowsLeft > 0 && rows.hasNext();
+                while (row == null && rowsLeft > 0 && positions.hasNext()) {
+                    Row found = positions.next();
+                    position = found.key();
+                    row = keptRow(index == null ? found : rowOf(index, found, atStart));
+                }
+                return row != null;
             }
 
             @Override
             public T next() {
-                if (!hasNext()) {
+                Row found = hasNext() ? row : null;
+                if (found == null) {
                     throw new NoSuchElementException();
                 }
+                row = null;
                 rowsLeft--;
-                return decoder.apply(rows.next());
+                return decoder.apply(position, found);
             }
         };
+    }
+
+    private @Nullable Row keptRow(Row row) {
+        if (filter == null) {
+            return row;
+        }
+        transaction.requireUsable();
+        return filter.test(row) ? row : null;
+    }
+
+    private static Row rowOf(OpenIndex<?, ?> index, Row entry, Rows rows) {
+        byte[] key = index.rowKeyOf(entry.key());
+        byte[] value = rows.get(key);
+        if (value == null) {
+            throw new IllegalStateException("The " + index.index() + " has an entry for the removed row "
+                    + StoredKey.decode(key).value()
+                    + ". Its function has changed, or depends on more than the value. Give the index a new name.");
+        }
+        return new Row(key, value);
     }
 
     private K keyOf(Row row) {
@@ -308,12 +395,16 @@ final class TableScan<K, V> implements Scan<K, V> {
         long collectedBytes = 0;
         for (Iterator<Row> rows = read(row -> row); rows.hasNext(); ) {
             Row row = rows.next();
-            long bytes = size.applyAsLong(row);
-            collectedBytes += bytes;
-            transaction.memory().hold(collectedBytes);
-            transaction.memory().allocated(bytes);
+            collectedBytes = reserve(collectedBytes, size.applyAsLong(row));
             collector.accept(row);
         }
+    }
+
+    /** Returns the bytes that a collection holds with one more row. */
+    private long reserve(long heldBytes, long rowBytes) {
+        transaction.memory().hold(heldBytes + rowBytes);
+        transaction.memory().allocated(rowBytes);
+        return heldBytes + rowBytes;
     }
 
     private long keyBytesOf(Row row) {

@@ -4,6 +4,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.StoreMetrics;
 import dev.pando.Usage;
 import dev.pando.internal.service.AbandonableRun;
+import dev.pando.service.agenda.AgendaRows;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
@@ -18,8 +19,9 @@ import dev.pando.service.tables.RowStore;
 import dev.pando.service.tables.Tree;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -34,7 +36,16 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     private final TableShapes shapes;
     private final RowStore applied;
 
-    private TableReader.Catalog catalog = new TableReader.Catalog(Map.of());
+    /** The indexes in the applied state. */
+    private Indexes indexes;
+
+    private boolean hasIndexChanged = true;
+
+    /** The indexes after the changes of this batch. */
+    private Indexes evaluatedIndexes;
+
+    /** The running handler or lookup; null before the first. */
+    private @Nullable Attempt current;
 
     /** The changes of the handlers that have succeeded in this batch. */
     private Tree evaluated = Tree.EMPTY;
@@ -45,20 +56,34 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     /** The rows of deadlines that those changes have removed. */
     private EmptyRanges handledDeadlines = new EmptyRanges();
 
-    TableStore(TableShapes shapes, RowStore applied) {
+    TableStore(TableShapes shapes, Indexes declared, RowStore applied) {
+        this.indexes = declared;
+        this.evaluatedIndexes = declared;
         this.shapes = shapes;
         this.applied = applied;
-        updateShapes();
+        updateCatalog();
     }
 
-    private void updateShapes() {
+    private void updateCatalog() {
         if (shapes.needsUpdate()) {
             Unchecked.call(() -> applied.inspect(rows -> {
                 shapes.update(rows);
                 return true;
             }));
-            catalog = new TableReader.Catalog(shapes.codecs());
         }
+        if (hasIndexChanged) {
+            hasIndexChanged = false;
+            indexes = Unchecked.call(() -> applied.inspect(indexes::in));
+            evaluatedIndexes = indexes;
+        }
+    }
+
+    IndexBuilder indexBuilder() {
+        return new IndexBuilder(() -> evaluatedIndexes, () -> Objects.requireNonNull(current));
+    }
+
+    private TableReader.Catalog catalog(Indexes some) {
+        return new TableReader.Catalog(shapes.codecs(), some);
     }
 
     @Override
@@ -67,16 +92,40 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     }
 
     @Override
-    public List<byte[]> upkeep() {
-        return shapes.toRecord().stream()
-                .map(row -> Changes.encode(List.of(row)))
-                .toList();
+    public List<byte[]> upkeep(int maxChangeBytes) {
+        List<byte[]> effects = new ArrayList<>();
+        for (Row row : indexes.hasWork() ? indexes.upkeep() : List.<Row>of()) {
+            boolean fits = Changes.encode(List.of(row)).length <= maxChangeBytes;
+            List<Row> change = List.of(fits ? row : new Row(row.key(), IndexState.OUTDATED.encode()));
+            effects.add(Changes.encode(change));
+            addEvaluated(change);
+        }
+        if (!effects.isEmpty()) {
+            evaluatedIndexes = Unchecked.call(() -> applied.inspect(rows -> indexes.in(new Overlay(rows, evaluated))));
+        }
+        for (Row row : shapes.toRecord()) {
+            byte[] encoded = Changes.encode(List.of(row));
+            if (encoded.length <= maxChangeBytes) { // a table whose shape fits no entry has no protection
+                effects.add(encoded);
+            }
+        }
+        return effects;
+    }
+
+    private void addEvaluated(List<Row> changes) {
+        Tree more = evaluated;
+        for (Row change : changes) {
+            more = more.put(change.key(), change.value());
+            handledDeadlines.onWrite(change);
+        }
+        evaluated = more;
     }
 
     @Override
     public byte[] evaluate(Attempt attempt, Update<Transaction> handler) throws Exception {
+        current = attempt;
         TableWriter finished = applied.inspect(rows -> {
-            TableWriter transaction = new TableWriter(catalog, new Overlay(rows, evaluated), attempt);
+            TableWriter transaction = new TableWriter(catalog(evaluatedIndexes), new Overlay(rows, evaluated), attempt);
             return run(transaction, same -> {
                 handler.run(transaction);
                 return transaction;
@@ -88,21 +137,19 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
         if (finished.growthBytes() > 0) {
             applied.checkGrowth(growthBytes + finished.growthBytes());
         }
-        Tree more = evaluated;
-        for (Row change : changes) {
-            more = more.put(change.key(), change.value());
-            handledDeadlines.onWrite(change);
-        }
-        evaluated = more;
+        addEvaluated(changes);
+        evaluatedIndexes = finished.indexes();
         growthBytes += finished.growthBytes();
         return encoded;
     }
 
     @Override
     public <T> T inspect(Attempt attempt, Lookup<ReadTransaction, T> lookup) throws Exception {
+        current = attempt;
         Runnable limits = () -> attempt.checkLimits(0);
-        return applied.inspect(
-                rows -> run(new DueReader(catalog, new Overlay(rows, evaluated), limits, handledDeadlines), lookup));
+        return applied.inspect(rows -> run(
+                new DueReader(catalog(evaluatedIndexes), new Overlay(rows, evaluated), limits, handledDeadlines),
+                lookup));
     }
 
     private static <T> T run(TableReader transaction, Lookup<ReadTransaction, T> code) throws Exception {
@@ -112,6 +159,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     @Override
     public void rollBack() {
         evaluated = Tree.EMPTY;
+        evaluatedIndexes = indexes;
         growthBytes = 0;
         handledDeadlines = new EmptyRanges();
         applied.requireIntact();
@@ -122,6 +170,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
         List<Row> rows = Changes.decode(changes);
         applied.write(rows);
         shapes.onApplied(rows);
+        hasIndexChanged |= Indexes.areChangedBy(rows);
     }
 
     @Override
@@ -137,13 +186,23 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     @Override
     public void endBatch() {
         applied.endBatch();
-        updateShapes();
+        updateCatalog();
     }
 
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<ReadTransaction, T> query) {
-        TableReader.Catalog pinned = catalog;
+        TableReader.Catalog pinned = catalog(indexes);
         return applied.beginRead(rows -> run(new TableReader(pinned, rows, limitsOfQuery()), query));
+    }
+
+    @Override
+    public boolean hasAgenda() {
+        return true;
+    }
+
+    @Override
+    public AgendaRows agendaOf(Object state) {
+        return new TableAgenda((TableReader) state);
     }
 
     @Override
@@ -153,7 +212,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
 
     @Override
     public ConcurrentQueryable.Read<RowPage> beginBrowse(Browse request) {
-        TableBrowser browser = new TableBrowser(catalog.codecs());
+        TableBrowser browser = new TableBrowser(shapes.codecs());
         return applied.beginRead(rows -> browser.browse(request, rows));
     }
 

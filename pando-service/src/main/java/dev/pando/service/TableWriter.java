@@ -7,6 +7,7 @@ import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.Tree;
 import dev.pando.service.values.RowJson;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -25,6 +26,9 @@ final class TableWriter extends TableReader implements Transaction {
 
     /** The last change of each key. */
     private Tree changes = Tree.EMPTY;
+
+    /** Null unless this transaction has changed the state of an index. */
+    private @Nullable Indexes changedIndexes;
 
     /** How much larger the changes make the tables; negative if they shrink. */
     private long growthBytes;
@@ -78,7 +82,7 @@ final class TableWriter extends TableReader implements Transaction {
         write(codec, encodedKey, rows().get(encodedKey), value);
     }
 
-    private <V> void write(TableCodec<?, V> codec, byte[] key, byte @Nullable [] stored, V value) {
+    private <K, V> void write(TableCodec<K, V> codec, byte[] key, byte @Nullable [] stored, V value) {
         Objects.requireNonNull(value, "A table cannot hold null. To delete a row, call remove().");
         int storedBytes = stored == null ? 0 : stored.length;
         // A value that equals the stored one is no change, whatever its size.
@@ -86,8 +90,54 @@ final class TableWriter extends TableReader implements Transaction {
         byte[] encoded =
                 stored == null || isFullyKnown(codec, stored) ? written : codec.overwrite(key, stored, written);
         if (!Arrays.equals(encoded, stored)) {
-            change(key, stored, encoded);
+            change(codec, key, stored, encoded, value);
         }
+    }
+
+    /** Changes a row together with its entries. If an index function throws or a key is taken, nothing changes. */
+    private <K, V> void change(
+            TableCodec<K, V> codec, byte[] key, byte @Nullable [] stored, byte[] encoded, @Nullable V value) {
+        List<OpenIndex<K, V>> ofTable = indexes().of(codec.table());
+        List<Row> entries =
+                ofTable.isEmpty() ? List.of() : new EntryChanges<>(this, codec, key, stored).to(value, ofTable);
+        change(key, stored, encoded);
+        entries.forEach(entry -> writeOwn(entry.key(), entry.value()));
+    }
+
+    /** Writes or deletes a row that belongs to no table of the application's. */
+    void writeOwn(byte[] key, byte[] value) {
+        requireUsable();
+        byte[] stored = rows().get(key);
+        if (stored == null ? value.length > 0 : !Arrays.equals(stored, value)) {
+            change(key, stored, value);
+        }
+        if (IndexState.TABLE.includes(key)) {
+            changedIndexes = indexes().in(rows());
+        }
+    }
+
+    @Override
+    Indexes indexes() {
+        return changedIndexes == null ? super.indexes() : changedIndexes;
+    }
+
+    long changeBytes() {
+        return changes.dataBytes();
+    }
+
+    @Override
+    public void schedule(String id, Instant time, Command<?> command) {
+        agenda().schedule(id, time, command);
+    }
+
+    @Override
+    public boolean cancel(String id) {
+        return agenda().cancel(id);
+    }
+
+    @Override
+    public <M> void send(Outbox<M> outbox, M message) {
+        agenda().send(outbox, message);
     }
 
     private boolean isFullyKnown(TableCodec<?, ?> codec, byte[] stored) {
@@ -125,7 +175,7 @@ final class TableWriter extends TableReader implements Transaction {
         if (stored == null) {
             return false;
         }
-        change(encodedKey, stored, Row.DELETED);
+        change(codec, encodedKey, stored, Row.DELETED, null);
         return true;
     }
 
@@ -137,7 +187,7 @@ final class TableWriter extends TableReader implements Transaction {
         long count = 0;
         for (Iterator<Row> rows = own.encodedRows(); rows.hasNext(); count++) {
             Row row = rows.next();
-            change(row.key(), row.value(), Row.DELETED);
+            change(own.codec(), row.key(), row.value(), Row.DELETED, null);
         }
         return count;
     }

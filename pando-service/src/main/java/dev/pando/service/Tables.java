@@ -9,6 +9,7 @@ import dev.pando.service.tables.HeapBudget;
 import dev.pando.service.tables.HeapRows;
 import dev.pando.service.tables.RowStore;
 import dev.pando.service.values.JsonType;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +32,12 @@ import java.util.Set;
  */
 public final class Tables implements TransactionalStore<Transaction, ReadTransaction> {
     private final List<Table<?, ?>> tables;
+    private final List<Index<?, ?>> indexes;
     private final boolean isOnHeap;
     private final OptionalLong maxBytes;
 
-    private Tables(List<Table<?, ?>> tables, boolean isOnHeap, OptionalLong maxBytes) {
+    private Tables(List<Table<?, ?>> tables, List<Index<?, ?>> indexes, boolean isOnHeap, OptionalLong maxBytes) {
+        this.indexes = indexes;
         this.tables = tables;
         this.isOnHeap = isOnHeap;
         this.maxBytes = maxBytes;
@@ -46,7 +49,7 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
      * @throws IllegalArgumentException if two tables have the same name
      */
     public static Tables onHeap(Table<?, ?>... tables) {
-        return new Tables(checked(tables), /* isOnHeap= */ true, OptionalLong.empty());
+        return new Tables(checked(tables), List.of(), /* isOnHeap= */ true, OptionalLong.empty());
     }
 
     /**
@@ -62,7 +65,7 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException("Tables.inRocksDb() needs the dependency dev.pando:pando-rocksdb.", e);
         }
-        return new Tables(checked(tables), /* isOnHeap= */ false, OptionalLong.empty());
+        return new Tables(checked(tables), List.of(), /* isOnHeap= */ false, OptionalLong.empty());
     }
 
     private static List<Table<?, ?>> checked(Table<?, ?>... tables) {
@@ -79,6 +82,29 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
     }
 
     /**
+     * Adds indexes of these tables. The leader fills a new index beside the commands, and removes one that its release
+     * lacks.
+     *
+     * @throws IllegalArgumentException if an index's table is not among these, or has two indexes of one name
+     * @since 0.7
+     */
+    public Tables indexes(Index<?, ?>... added) {
+        List<Index<?, ?>> all = new ArrayList<>(indexes);
+        for (Index<?, ?> index : added) {
+            Objects.requireNonNull(index, "An index is null. Define its constant above the handlers that use it.");
+            if (!tables.contains(index.table)) {
+                throw notDeclared(index.table);
+            }
+            if (all.stream().anyMatch(other -> other.storedName.equals(index.storedName))) {
+                throw new IllegalArgumentException(
+                        "The " + index + " is declared twice. Give each index its own name.");
+            }
+            all.add(index);
+        }
+        return new Tables(tables, List.copyOf(all), isOnHeap, maxBytes);
+    }
+
+    /**
      * Sets the budget of tables on the heap, as the size of their encoded keys and values. Beyond it, a command that
      * makes the tables larger fails with {@link QuotaExceededException}, and other commands still work. By default, all
      * services of a process share a quarter of its heap.
@@ -92,7 +118,7 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         if (!isOnHeap) {
             throw new IllegalStateException("Only tables on the heap have a budget. Remove the call of maxBytes().");
         }
-        return new Tables(tables, isOnHeap, OptionalLong.of(bytes));
+        return new Tables(tables, indexes, isOnHeap, OptionalLong.of(bytes));
     }
 
     @Override
@@ -142,7 +168,7 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         public EffectStore<Transaction, ReadTransaction> open(MachineContext context) {
             RowStore rows = openRows(context);
             context.closeIfFactoryFails(rows);
-            return new TableStore(new TableShapes(codecs.values(), mapper), rows);
+            return new TableStore(new TableShapes(codecs.values(), mapper), new Indexes(indexes, mapper), rows);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.UnaryOperator;
 
@@ -10,7 +11,12 @@ import java.util.function.UnaryOperator;
  * @apiNote Application API. Only Pando implements this interface.
  * @since 0.6
  */
-public interface Transaction extends ReadTransaction {
+public interface Transaction extends ReadTransaction, Agenda {
+    @Override
+    default List<Scheduled> scheduled(String idPrefix, int limit) {
+        return ReadTransaction.super.scheduled(idPrefix, limit);
+    }
+
     /**
      * Stores a copy of a value. If the key's row has fields that only another release knows, the row keeps them.
      *

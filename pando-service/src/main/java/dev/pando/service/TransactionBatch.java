@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.internal.service.Evaluation;
+import dev.pando.service.agenda.AgendaScope;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.EffectChain;
 import dev.pando.service.effects.HandlerRun;
@@ -10,6 +11,7 @@ import dev.pando.service.store.SharedStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +28,20 @@ final class TransactionBatch {
     /** Fails the run that began last, if it is abandoned. Returns the effect of its command, or null for a deadline. */
     Supplier<@Nullable Effect> onAbandoned = () -> null;
 
+    private final Function<HandlerRun, AgendaScope> agendas;
     private final EffectChain chain;
     private final long startNanos;
 
-    TransactionBatch(Evaluation leader, int version, long lastEffectId) {
+    TransactionBatch(Evaluation leader, int version, long lastEffectId, Function<HandlerRun, AgendaScope> agendas) {
+        this.agendas = agendas;
         this.leader = leader;
         this.version = version;
         this.startNanos = leader.nanoTime();
         this.chain = new EffectChain(lastEffectId);
+    }
+
+    AgendaScope agendaOf(HandlerRun run) {
+        return agendas.apply(run);
     }
 
     long elapsedNanos() {

@@ -23,6 +23,7 @@ import dev.pando.service.store.SharedStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +54,8 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     private final StoredKeys keys;
     private final EffectChain applied;
     private final CommandEvaluator<W> commands;
-    private final DeadlineEvaluator<W, V> deadlines;
+    private final LeaderAgenda<W, V> agenda;
+    private final DeadlineKinds<W, V> deadlines;
 
     /** The highest version that needs no further migration. Any thread may read it. */
     private volatile int readyVersion;
@@ -80,8 +82,22 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         this.keys = new StoredKeys(store.records());
         this.applied = new EffectChain(lastEffect == null ? 0 : Codec.longs().decode(lastEffect));
         this.commands = new CommandEvaluator<>(handlers, store, keys, timeoutNanos, this::statsOf);
-        this.deadlines = new DeadlineEvaluator<>(handlers, store, timeoutNanos);
+        this.agenda = new LeaderAgenda<>(handlers, store, timeoutNanos);
+        this.deadlines = new DeadlineKinds<>(allDeadlines(handlers), service, store, timeoutNanos);
         publishReadyVersion();
+    }
+
+    @SuppressWarnings("unchecked") // tables have those type arguments
+    private List<Deadlines<W, V>> allDeadlines(Handlers<W, V> handlers) {
+        List<Deadlines<W, V>> all = new ArrayList<>();
+        if (store instanceof TableStore tables) {
+            all.add((Deadlines<W, V>) tables.indexBuilder());
+        }
+        Optional.ofNullable(handlers.deadlines()).ifPresent(all::add);
+        if (store.hasAgenda()) {
+            all.add(agenda.schedules);
+        }
+        return all;
     }
 
     // Evaluating
@@ -89,11 +105,12 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     @Override
     public boolean begin(Evaluation leader) {
         Evaluation.Basis basis = leader.basis();
-        TransactionBatch next = new TransactionBatch(leader, versionAt(basis), applied.lastId());
+        TransactionBatch next = new TransactionBatch(leader, versionAt(basis), applied.lastId(), agenda::scopeOf);
         batch = next;
         if (term != basis.term()) {
             term = basis.term();
             hasMigrationFailed = false;
+            agenda.onNewTerm();
             deadlines.endBackoff();
         }
         isMigrating = readyVersion < basis.agreedVersion() && !hasMigrationFailed;
@@ -101,11 +118,10 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
             migrate(next);
             return false;
         }
-        for (byte[] changes : store.upkeep()) {
-            if (changes.length + Effect.MAX_OVERHEAD_BYTES <= basis.maxEffectBytes()) {
-                next.addOwn(Effect.UPKEEP, changes);
-            }
+        for (byte[] changes : store.upkeep(basis.maxEffectBytes() - Effect.MAX_OVERHEAD_BYTES)) {
+            next.addOwn(Effect.UPKEEP, changes);
         }
+        agenda.beginBatch(next);
         deadlines.beginBatch(next);
         return true;
     }
@@ -143,7 +159,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         current.leader.requireCaller(); // the deadlines may have taken long
         Effect effect = commands.evaluate(current, command, session);
         if (!effect.changesNothing()) {
-            deadlines.stateChanged();
+            deadlines.afterChange();
         }
         return current.link(effect);
     }
@@ -162,7 +178,8 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
 
     @Override
     public long end() {
-        long dueMs = isMigrating ? 0 : deadlines.nextBatchMs(Objects.requireNonNull(batch));
+        TransactionBatch current = Objects.requireNonNull(batch);
+        long dueMs = isMigrating ? 0 : Math.min(deadlines.nextBatchMs(current), agenda.nextBatchMs(current));
         batch = null;
         store.rollBack();
         return dueMs;
@@ -348,6 +365,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
 
     @Override
     public void close() {
+        agenda.stop();
         store.close();
     }
 }

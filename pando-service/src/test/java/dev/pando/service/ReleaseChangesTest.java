@@ -170,9 +170,10 @@ final class ReleaseChangesTest {
             "Change a key's components, or a field's type", List.of(List.of(ITEM, WITH_OTHER_TABLE)),
             "Remove a table", List.of(List.of(WITH_OTHER_TABLE, ITEM)));
 
-    /** These rows change no stored form. {@link TransactionalClusterTest} has the commands that only one release knows. */
-    private static final Set<String> OF_REQUESTS = Set.of(
-            "Add a command or a query", "Add a field to a command", "Add an index or deadlines for existing rows");
+    /** These rows change no stored form. {@link TransactionalClusterTest} has the commands that only one release knows,
+     * and {@link IndexesTest} the indexes. */
+    private static final Set<String> OF_REQUESTS =
+            Set.of("Add a command or a query", "Add a field to a command", "Add or remove an index");
 
     static Stream<String> rowsOfTheGuide() throws IOException {
         return Files.readAllLines(Path.of("..", "docs", "guide", "tables.md")).stream()

@@ -42,7 +42,8 @@ final class ScanMemoryTest {
 
     private TableReader begin() {
         var codecs = TableCodec.byName(List.of(TEXTS, CODES), JsonType.newMapper());
-        return new TableReader(new TableReader.Catalog(codecs, memory), ROWS, () -> {});
+        return new TableReader(
+                new TableReader.Catalog(codecs, new Indexes(List.of(), JsonType.newMapper()), memory), ROWS, () -> {});
     }
 
     @Test

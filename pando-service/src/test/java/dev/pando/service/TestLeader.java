@@ -19,11 +19,14 @@ final class TestLeader implements Evaluation, CommandContext {
     final List<Throwable> logged = new ArrayList<>();
     final List<String> woken = new ArrayList<>();
     final Set<Failure.Kind> failures = new HashSet<>();
+    private final SplittableRandom random = new SplittableRandom(1);
+    int protocolLevel = 6;
     long term = 1;
     long timeMs;
     long dateMs = 7;
     int agreedVersion;
     long nanos;
+    long nanosPerReading;
     long callerLeavesAtNanos = Long.MAX_VALUE;
     boolean hasCommands;
     boolean isCancelled;
@@ -50,7 +53,7 @@ final class TestLeader implements Evaluation, CommandContext {
 
     @Override
     public RandomGenerator random() {
-        return new SplittableRandom(1);
+        return random.split();
     }
 
     @Override
@@ -60,11 +63,12 @@ final class TestLeader implements Evaluation, CommandContext {
 
     @Override
     public int protocolLevel() {
-        return 6;
+        return protocolLevel;
     }
 
     @Override
     public long nanoTime() {
+        nanos += nanosPerReading;
         return nanos;
     }
 

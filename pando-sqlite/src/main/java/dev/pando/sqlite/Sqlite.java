@@ -1,9 +1,11 @@
 package dev.pando.sqlite;
 
 import dev.pando.MachineContext;
+import dev.pando.service.Agenda;
 import dev.pando.service.Service;
 import dev.pando.service.Store;
 import dev.pando.service.TransactionalStore;
+import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
@@ -13,6 +15,7 @@ import dev.pando.sqlite.internal.onstore.Migrations;
 import dev.pando.sqlite.internal.onstore.SqliteStore;
 import dev.pando.sqlite.internal.transactional.HandlerDataSource;
 import dev.pando.sqlite.internal.transactional.RecordedStore;
+import dev.pando.sqlite.internal.transactional.SqlAgenda;
 import dev.pando.sqlite.internal.transactional.folder.ClassPathFolder;
 import dev.pando.sqlite.internal.transactional.folder.MigrationFolder;
 import java.sql.Connection;
@@ -233,6 +236,17 @@ public final class Sqlite
      */
     public static DataSource dataSource() {
         return HandlerDataSource.INSTANCE;
+    }
+
+    /**
+     * Returns the scheduled commands and outboxes of a transactional service. They are rows in its database, so they take
+     * effect with the handler's other changes, and count towards {@code changes()}.
+     *
+     * @param connection the handler's own
+     * @since 0.7
+     */
+    public static Agenda agenda(Connection connection) {
+        return new StoredAgenda(new SqlAgenda(Objects.requireNonNull(connection, "connection")));
     }
 
     /** Returns the version up to which a handler's database is migrated. Commands and queries may call it. */

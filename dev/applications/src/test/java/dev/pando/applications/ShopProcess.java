@@ -2,7 +2,6 @@ package dev.pando.applications;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 
-import com.example.Outbox;
 import com.example.Shop;
 import com.example.Shop.Email;
 import com.example.SqlShop;
@@ -17,11 +16,13 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
 import java.util.List;
 
 /** One instance of {@code examples/shop} in a JVM of its own, through all restarts. The test's thread controls it. */
 final class ShopProcess extends MemberProcess {
-    private static final String EMAILS = "emails";
+    private static final String EMAILS = "mail/recipients.txt";
 
     final String url;
 
@@ -47,12 +48,17 @@ final class ShopProcess extends MemberProcess {
     ShopProcess(Path directory, List<String> peers, String address, String url) throws IOException {
         super(Child.class, directory, peers, address, url);
         this.url = url;
+        Files.createDirectories(directory.resolve(EMAILS).getParent());
         Files.createFile(directory.resolve(EMAILS));
     }
 
     /** Returns the recipient of each email that this instance has sent. */
     List<String> recipients() throws IOException {
         return Files.readAllLines(directory.resolve(EMAILS));
+    }
+
+    void watchEmails(WatchService changes) throws IOException {
+        directory.resolve(EMAILS).getParent().register(changes, StandardWatchEventKinds.ENTRY_MODIFY);
     }
 
     /** Runs the example's handlers, outbox and routes, with frequent snapshots and a file in place of a mail server. */
@@ -64,11 +70,10 @@ final class ShopProcess extends MemberProcess {
             RaftOptions options = prepareChild(args).compaction(situation -> situation.entries() >= 40);
             Path directory = Path.of(args[0]);
             Handlers<?, ?> handlers = Release.valueOf(System.getenv("RELEASE")).handlers();
-            Member member = handlers.register(options).attribute("url", args[3]).run(args[2]);
+            Member member = handlers.onOutbox(Shop.EMAILS, (id, email) -> send(email, directory.resolve(EMAILS))).register(options).attribute("url", args[3]).run(args[2]);
             long snapshotIndex = member.status().vitals().storage().snapshotIndex();
-            Outbox.deliver(member, email -> send(email, directory.resolve(EMAILS)));
             HttpServer server = HttpServer.start(member, URI.create(args[3]).getAuthority(), Shop.SERVICE);
-            serve(member, snapshotIndex, toTest, () -> Shop.SERVICE.of(member).read(new Shop.Unsent()));
+            serve(member, snapshotIndex, toTest, () -> Shop.SERVICE.of(member).read(new Shop.FindStock("tea")));
             server.close();
             System.exit(1);
         }

@@ -10,7 +10,6 @@ import com.example.Shop.Order;
 import com.example.Shop.Place;
 import com.example.Shop.Restock;
 import com.example.Shop.Stock;
-import com.example.Shop.Unsent;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.PandoClient;
 import dev.pando.applications.ShopProcess.Release;
@@ -24,6 +23,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.nio.file.FileSystems;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.util.concurrent.TimeUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -256,19 +259,30 @@ final class ShopTest {
     }
 
     /** Returns the number of emails, including duplicates. */
-    private int checkEmails(List<Order> orders) throws IOException {
-        try (PandoClient client = PandoClient.connect(peers, RealClock.TIMEOUT)) {
-            assertThat(Shop.SERVICE.of(client).await(new Unsent(), List::isEmpty, RealClock.TIMEOUT))
-                    .as("an empty outbox")
-                    .isPresent();
+    private int checkEmails(List<Order> orders) throws IOException, InterruptedException {
+        List<String> customers = orders.stream().map(Order::customer).toList();
+        try (WatchService changes = FileSystems.getDefault().newWatchService()) {
+            for (ShopProcess shop : shops) {
+                shop.watchEmails(changes);
+            }
+            while (!recipients().containsAll(customers)) {
+                WatchKey change = changes.poll(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                assertThat(change).as("the next email").isNotNull();
+                change.pollEvents();
+                change.reset();
+            }
         }
+        List<String> recipients = recipients();
+        assertThat(recipients).hasSameElementsAs(customers);
+        return recipients.size();
+    }
+
+    private List<String> recipients() throws IOException {
         List<String> recipients = new ArrayList<>();
         for (ShopProcess shop : shops) {
             recipients.addAll(shop.recipients());
         }
-        assertThat(recipients)
-                .hasSameElementsAs(orders.stream().map(Order::customer).toList());
-        return recipients.size();
+        return recipients;
     }
 
     private static Reply found(Object value) throws IOException {

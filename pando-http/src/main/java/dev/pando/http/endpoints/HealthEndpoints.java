@@ -35,18 +35,21 @@ final class HealthEndpoints {
         switch (readiness.state()) {
             case READY -> exchange.respond(Json.object().put("status", "ready"));
             case STOPPED -> throw new ProblemException(Problem.CLOSED, "The member is stopping or has stopped.");
-            case HALTED -> throw new ProblemException(Problem.HALTED, haltDetail(readiness));
+            case HALTED -> throw new ProblemException(Problem.HALTED, detail(readiness, "A state machine has halted."));
+            case INCOMPATIBLE ->
+                throw new ProblemException(
+                        Problem.NOT_READY, detail(readiness, "This release cannot use the stored rows."));
             case NO_QUORUM ->
                 throw new ProblemException(
                         Problem.NO_LEADER, "This member cannot reach a leader that has a quorum. See /status.");
-            case DISK_UNWRITABLE, RESTORING, CATCHING_UP, STUCK, INCOMPATIBLE ->
+            case DISK_UNWRITABLE, RESTORING, CATCHING_UP, STUCK ->
                 throw new ProblemException(Problem.NOT_READY, readiness.reason());
         }
     }
 
-    /** The cause can quote a command, which an access policy protects. */
-    private String haltDetail(Readiness readiness) {
+    /** The cause can quote a command or a row, which an access policy protects. */
+    private String detail(Readiness readiness, String summary) {
         boolean hasPolicy = member.status().access().mode() != AccessStatus.Mode.OFF;
-        return hasPolicy ? "A state machine has halted. See /status." : readiness.reason();
+        return hasPolicy ? summary + " See /status." : readiness.reason();
     }
 }

@@ -57,4 +57,9 @@ public interface Evaluation {
     void reportFailure(Failure.Kind kind, String summary, Throwable cause);
 
     void clearFailure(Failure.Kind kind);
+
+    /** Runs application code that may block, on another thread. A simulation runs it at once. */
+    default void runAside(Runnable task) {
+        task.run();
+    }
 }

@@ -6,6 +6,7 @@ import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.Evaluation;
+import dev.pando.service.agenda.AgendaScope;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
@@ -37,6 +38,9 @@ public final class HandlerRun implements CommandContext, Attempt {
     private long wakeBytes;
     private @Nullable CommandRejectedException exceededLimit;
 
+    /** The agenda of the handler that this thread is running. */
+    private static final ThreadLocal<@Nullable AgendaScope> AGENDA = new ThreadLocal<>();
+
     /** Starts the timeout. */
     public HandlerRun(Evaluation batch, long timeoutNanos, int version, long session) {
         this.batch = batch;
@@ -58,12 +62,30 @@ public final class HandlerRun implements CommandContext, Attempt {
         return thread.call(code);
     }
 
-    /** Like {@link #call}, for code that has no result. */
-    public <W> EffectStore.Update<W> abandonable(EffectStore.Update<W> code) {
-        return state -> call(() -> {
-            code.run(state);
-            return true;
-        });
+    /** Like {@link #call}, for a handler that may change the state and the agenda. */
+    public <W> EffectStore.Update<W> abandonable(AgendaScope agenda, EffectStore.Update<W> code) {
+        return state -> {
+            AgendaScope outer = AGENDA.get();
+            AGENDA.set(agenda);
+            try {
+                call(() -> {
+                    code.run(state);
+                    return true;
+                });
+            } finally {
+                AGENDA.set(outer);
+            }
+        };
+    }
+
+    /** @throws IllegalStateException unless this thread runs a handler through {@link #abandonable} */
+    public static AgendaScope currentAgenda() {
+        AgendaScope agenda = AGENDA.get();
+        if (agenda == null) {
+            throw new IllegalStateException(
+                    "Only the handler of a transactional command or deadline can change the agenda.");
+        }
+        return agenda;
     }
 
     /** Sets the JSON of the result or declared error, which counts towards the size limit. */
@@ -147,6 +169,11 @@ public final class HandlerRun implements CommandContext, Attempt {
     @Override
     public RandomGenerator random() {
         return batch.random();
+    }
+
+    @Override
+    public int maxChangeBytes() {
+        return batch.basis().maxEffectBytes() - Effect.MAX_OVERHEAD_BYTES;
     }
 
     @Override

@@ -25,4 +25,9 @@ public interface Attempt {
      * @throws CommandRejectedException if the run is cancelled, or its effect would not fit into a log entry
      */
     void checkLimits(long changeBytes);
+
+    /** Returns the size at which {@link #checkLimits} throws, if the run has no result. */
+    default int maxChangeBytes() {
+        return Integer.MAX_VALUE;
+    }
 }

@@ -4,6 +4,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.FileStateMachine;
 import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.internal.service.Evaluator;
+import dev.pando.service.agenda.AgendaRows;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -81,9 +82,18 @@ public interface EffectStore<W, V> extends OpenStore {
      */
     void apply(byte[] changes, long dateMs);
 
-    /** Returns the changes that the store itself needs before a batch. No handler's changes depend on them. */
-    default List<byte[]> upkeep() {
+    /** Evaluates the changes that the store itself needs at the start of a batch, each within a size. */
+    default List<byte[]> upkeep(int maxChangeBytes) {
         return List.of();
+    }
+
+    default boolean hasAgenda() {
+        return false;
+    }
+
+    /** @param state what a handler or a lookup of this store has received */
+    default AgendaRows agendaOf(Object state) {
+        throw new IllegalStateException("The store has no agenda.");
     }
 
     /** See {@link Evaluator#objection}. */

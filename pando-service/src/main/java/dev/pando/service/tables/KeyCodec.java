@@ -51,6 +51,19 @@ public final class KeyCodec<K> {
         return values;
     }
 
+    /** Returns the length of the key with which an entry of an index starts. */
+    public int lengthOfKeyIn(byte[] entry) {
+        ByteBuffer in = ByteBuffer.wrap(entry).position(start.length);
+        parts.forEach(part -> part.read(in));
+        return in.position();
+    }
+
+    /** Like {@link #encodeComponents}, but also accepts a whole key as the only element. */
+    public byte[] encodeKeyOrComponents(List<Object> leading) {
+        boolean isWhole = leading.size() == 1 && declared.isInstance(leading.get(0));
+        return isWhole ? encode(declared.cast(leading.get(0))) : encodeComponents(leading);
+    }
+
     public boolean includes(byte[] key) {
         return key.length >= start.length && Arrays.equals(key, 0, start.length, start, 0, start.length);
     }

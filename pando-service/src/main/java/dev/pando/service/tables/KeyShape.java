@@ -173,6 +173,14 @@ public record KeyShape(List<Part> parts) {
         return null;
     }
 
+    /** Returns whether a constant has gone while another has appeared, as after a rename without an annotation. */
+    public boolean renamesConstantOf(KeyShape recorded) {
+        return IntStream.range(0, parts.size()).anyMatch(i -> {
+            Set<String> old = recorded.parts.get(i).constants;
+            return !parts.get(i).constants.containsAll(old) && !old.containsAll(parts.get(i).constants);
+        });
+    }
+
     /** Returns whether some key of a recorded shape with the same encodings might not decode with this one. */
     public boolean isNarrowerThan(KeyShape recorded) {
         return IntStream.range(0, parts.size()).anyMatch(i -> {

@@ -5,7 +5,7 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** An iterator that finds each row only when it is needed. */
-public abstract class RowIterator implements Iterator<Row> {
+abstract class RowIterator implements Iterator<Row> {
     /** The row that {@link #next} returns; null until it was looked for, and at the end. */
     private @Nullable Row found;
 

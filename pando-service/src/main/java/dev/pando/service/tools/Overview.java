@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param data what an administrator can look at: {@code tables}, {@code sql} or {@code none}
  * @param writeLock null except for the service of the JDBC driver
+ * @param outboxBacklog the undelivered messages; null unless the service is transactional
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Overview(
         String name,
         String data,
         List<Request> requests,
-        @JsonInclude(JsonInclude.Include.NON_NULL) SharedStore.@Nullable LockStatus writeLock) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) SharedStore.@Nullable LockStatus writeLock,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long outboxBacklog) {
     /**
      * A command or a query. A member counts all commands that it applies, but only the queries that it has served.
      *

@@ -113,6 +113,7 @@ final class ExactValuesTest {
             BigInteger huge,
             float single,
             double real,
+            @SuppressWarnings("ArrayRecordComponent") // arrays are under test
             int[] list,
             Size size,
             boolean flag) {}

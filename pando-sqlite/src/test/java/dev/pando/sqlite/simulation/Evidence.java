@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
 /** What happened in one seed, as recorded outside the replicated state. */
@@ -17,6 +18,12 @@ final class Evidence {
 
     /** The slow runs that have not returned, and whether each has timed out. Such a run may already be abandoned. */
     final Map<Line, BooleanSupplier> blockedRuns = new HashMap<>();
+
+    /** The nonces of the runs that have sent a receipt. */
+    final Set<Long> promised = new HashSet<>();
+
+    /** The id of each message whose delivery was attempted. */
+    final Map<Ledger.Receipt, UUID> delivered = new HashMap<>();
 
     final Set<Goal> reached = EnumSet.noneOf(Goal.class);
 
@@ -36,6 +43,8 @@ final class Evidence {
         DUPLICATE_KEY,
         DEADLINE_APPLIED,
         DEADLINE_FAILED,
+        SCHEDULED_COMMAND_APPLIED,
+        DELIVERY_FAILED,
         MIGRATION_APPLIED,
         MIGRATION_FAILED,
         FILES_KEPT,
@@ -43,6 +52,10 @@ final class Evidence {
     }
 
     private final Set<Long> evaluated = new HashSet<>();
+
+    static boolean hasReceipt(Line line) {
+        return line.position() % 4 == 0;
+    }
 
     void ran(long commandId) {
         boolean isFirstRun = evaluated.add(commandId);

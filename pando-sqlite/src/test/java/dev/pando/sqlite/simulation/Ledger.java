@@ -2,6 +2,7 @@ package dev.pando.sqlite.simulation;
 
 import dev.pando.service.Command;
 import dev.pando.service.Handlers;
+import dev.pando.service.Outbox;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
 import java.util.ArrayList;
@@ -12,8 +13,12 @@ final class Ledger {
     /** A second ledger, whose handler every member runs. Callers mix the commands of both in one session. */
     static final Service ORDINARY = named("ordinary");
 
-    private static final Service FIRST_API =
-            named("ledger").command("hang", Hang.class).query("stall", Stall.class);
+    static final Outbox<Receipt> RECEIPTS = Outbox.of("receipts", Receipt.class);
+
+    private static final Service FIRST_API = named("ledger")
+            .command("remind", Remind.class)
+            .command("hang", Hang.class)
+            .query("stall", Stall.class);
     private static final Service SECOND_API = FIRST_API.command("added", Added.class);
     private static final Service THIRD_API =
             SECOND_API.command("gated", Gated.class).since(1, Gated.class);
@@ -77,6 +82,12 @@ final class Ledger {
 
     /** A command whose handler returns only after it was abandoned, or never. */
     record Hang(long id) implements Command<Line> {}
+
+    /** Only a schedule runs this command, which sends a {@link Receipt}. */
+    record Remind(long nonce) implements Command<Void> {}
+
+    /** @param position 0 for the reminder of a line */
+    record Receipt(long position, long nonce) {}
 
     /** A query like {@link Hang}. */
     record Stall() implements Query<Line> {}

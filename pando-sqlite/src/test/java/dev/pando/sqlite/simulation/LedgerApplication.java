@@ -207,6 +207,9 @@ final class LedgerApplication implements Application {
             world.block(READ_TIMEOUT_NANOS, () -> each.ordinary.hasStates() && each.transactional.hasStates());
             each.ordinary.verify();
             each.transactional.verify();
+            world.block(
+                    READ_TIMEOUT_NANOS, () -> each.transactional.undelivered().isEmpty());
+            each.transactional.verifyReceipts(callers.size() == 1);
         });
     }
 

@@ -2,6 +2,7 @@ package dev.pando.sqlite.simulation;
 
 import dev.pando.CommandContext;
 import dev.pando.StateMachine;
+import dev.pando.service.Agenda;
 import dev.pando.service.Handlers;
 import dev.pando.service.ReadTransaction;
 import dev.pando.service.TransactionalStore;
@@ -17,7 +18,9 @@ import dev.pando.sqlite.simulation.Ledger.Hang;
 import dev.pando.sqlite.simulation.Ledger.Last;
 import dev.pando.sqlite.simulation.Ledger.Place;
 import dev.pando.sqlite.simulation.Ledger.Post;
+import dev.pando.sqlite.simulation.Ledger.Receipt;
 import dev.pando.sqlite.simulation.Ledger.Release;
+import dev.pando.sqlite.simulation.Ledger.Remind;
 import dev.pando.sqlite.simulation.Ledger.Stall;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.world.SeededRandom;
@@ -29,6 +32,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -87,6 +91,7 @@ final class LedgerHandlers {
     private Handlers<?, ?> onSqlite(StoreProvider<Connection, Connection> provider) {
         TransactionalStore<Connection, Connection> store = () -> provider;
         return withoutDeadlines(store, SqlLines::new, context -> dateMs())
+                .onOutbox(Ledger.RECEIPTS, this::deliver)
                 .onDue(
                         db -> dueMs(new SqlLines(db)).map(Instant::ofEpochMilli),
                         (db, now) -> expire(new SqlLines(db), now.toEpochMilli()));
@@ -96,6 +101,7 @@ final class LedgerHandlers {
         boolean isFirst = release == Release.FIRST;
         Function<ReadTransaction, Lines> lines = tx -> new TableLines(tx, isFirst, problem -> check(false, problem));
         return withoutDeadlines(TableLines.declared(isFirst), lines, context -> dateMs())
+                .onOutbox(Ledger.RECEIPTS, this::deliver)
                 .onDue(TableLines.DUE, (tx, row) -> expire(lines.apply(tx), dateMs()));
     }
 
@@ -112,6 +118,7 @@ final class LedgerHandlers {
                 .onCommand(
                         Post.class,
                         (state, post, context) -> post(lines.apply(state), post, clock.applyAsLong(context)))
+                .onVoidCommand(Remind.class, (state, remind) -> remind(lines.apply(state), remind))
                 .onCommand(Hang.class, (state, hang) -> hangInCommand(lines.apply(state), hang))
                 .onQuery(Stall.class, (state, query) -> hang(Goal.QUERY_ABANDONED, /* mustEnd= */ false))
                 .onQuery(Last.class, (state, query) -> lines.apply(state).last())
@@ -139,6 +146,7 @@ final class LedgerHandlers {
         }
 
         lines.add(line, (int) random.skewed(0, 200));
+        lines.agenda().ifPresent(agenda -> plan(agenda, line, nowMs));
         switch (post.behaviour()) {
             case SLOW -> delay(line, random.skewed(MILLI, TIMEOUT_NANOS));
             case TOO_SLOW -> delay(line, random.skewed(TIMEOUT_NANOS, 5 * TIMEOUT_NANOS));
@@ -154,6 +162,36 @@ final class LedgerHandlers {
             default -> {}
         }
         return line;
+    }
+
+    /** Every fourth line gets a receipt, and a reminder that a later line may replace. */
+    private void plan(Agenda agenda, Line line, long nowMs) {
+        if (Evidence.hasReceipt(line)) {
+            evidence.promised.add(line.nonce());
+            agenda.send(Ledger.RECEIPTS, new Receipt(line.position(), line.nonce()));
+            agenda.schedule(
+                    "reminder-" + line.position() % 3,
+                    Instant.ofEpochMilli(nowMs + random.skewed(1, 2_000)),
+                    new Remind(line.nonce()));
+        }
+    }
+
+    private void remind(Lines lines, Remind remind) throws IOException {
+        lines.agenda().orElseThrow().send(Ledger.RECEIPTS, new Receipt(0, remind.nonce()));
+        if (random.happens(100)) {
+            throw new IOException("A deliberate failure.");
+        }
+    }
+
+    private void deliver(UUID id, Receipt receipt) throws IOException {
+        UUID first = evidence.delivered.computeIfAbsent(receipt, any -> id);
+        check(first.equals(id), receipt + " was sent twice, or has changed its id");
+        check(!evidence.failedRuns.contains(receipt.nonce()), receipt + " comes from a run that has failed");
+        evidence.reachedIf(receipt.position() == 0, Goal.SCHEDULED_COMMAND_APPLIED);
+        if (random.happens(50)) {
+            evidence.reached.add(Goal.DELIVERY_FAILED);
+            throw new IOException("A deliberate failure.");
+        }
     }
 
     private Line hangInCommand(Lines lines, Hang hang) throws Exception {

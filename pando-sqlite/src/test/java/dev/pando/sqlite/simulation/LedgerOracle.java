@@ -174,6 +174,28 @@ final class LedgerOracle {
         checkObservations(lines);
     }
 
+    /** Returns the final lines whose receipts have not reached the receiver. */
+    List<Line> undelivered() {
+        return states.get(0).join().stream()
+                .filter(line -> evidence.promised.contains(line.nonce()))
+                .filter(line -> !evidence.delivered.containsKey(new Ledger.Receipt(line.position(), line.nonce())))
+                .toList();
+    }
+
+    /** @param isOnlyLedger whether all receipts come from this one */
+    void verifyReceipts(boolean isOnlyLedger) {
+        check(undelivered().isEmpty(), "AtLeastOnce", "no receipt has arrived for %s", undelivered());
+        List<Line> lines = states.get(0).join();
+        for (Ledger.Receipt receipt : evidence.delivered.keySet()) {
+            boolean isComparable = isOnlyLedger && receipt.position() > 0 && receipt.position() <= lines.size();
+            check(
+                    !isComparable || lines.get((int) receipt.position() - 1).nonce() == receipt.nonce(),
+                    "OnlyCommittedMessages",
+                    "%s was never committed",
+                    receipt);
+        }
+    }
+
     private void checkChain(List<Line> lines) {
         Line previous = Line.START;
         for (Line line : lines) {

@@ -1,6 +1,7 @@
 package dev.pando.sqlite.simulation;
 
 import dev.pando.MachineContext;
+import dev.pando.service.Agenda;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.StoreProvider;
 import dev.pando.sqlite.Sqlite;
@@ -11,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The ledger's rows in SQLite. */
@@ -50,6 +52,11 @@ record SqlLines(Connection db) implements Lines {
     @Override
     public List<Line> all() throws SQLException {
         return select("SELECT * FROM line ORDER BY position");
+    }
+
+    @Override
+    public Optional<Agenda> agenda() {
+        return Optional.of(Sqlite.agenda(db));
     }
 
     private List<Line> select(String sql) throws SQLException {

@@ -1,10 +1,13 @@
 package dev.pando.sqlite.simulation;
 
+import dev.pando.service.Agenda;
+import dev.pando.service.Index;
 import dev.pando.service.ReadTransaction;
 import dev.pando.service.Table;
 import dev.pando.service.Tables;
 import dev.pando.service.Transaction;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +23,7 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
     static final Table<Instant, Boolean> DUE = Table.of("due", Instant.class, Boolean.class);
 
     private static final Table<Long, Line> LINES = Table.of("lines", Long.class, Line.class);
+    private static final Index<Long, Line> BY_NONCE = LINES.index("by-nonce", Long.class, Line::nonce);
     private static final Table<Boolean, String> PADDING = Table.of("padding", Boolean.class, String.class);
     private static final Table<Boolean, Head> HEAD = Table.of("head", Boolean.class, Head.class);
     private static final Table<Boolean, LaterHead> LATER_HEAD = Table.of("head", Boolean.class, LaterHead.class);
@@ -30,7 +34,14 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
     record LaterHead(long position, Optional<Long> lastOfLaterRelease) {}
 
     static Tables declared(boolean isFirstRelease) {
-        return Tables.onHeap(LINES, DUE, PADDING, isFirstRelease ? HEAD : LATER_HEAD);
+        return isFirstRelease
+                ? Tables.onHeap(LINES, DUE, PADDING, HEAD)
+                : Tables.onHeap(LINES, DUE, PADDING, LATER_HEAD).indexes(BY_NONCE);
+    }
+
+    @Override
+    public Optional<Agenda> agenda() {
+        return Optional.of((Transaction) tx);
     }
 
     @Override
@@ -40,7 +51,16 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
 
     @Override
     public List<Line> all() {
-        return tx.scan(LINES).values();
+        List<Line> lines = tx.scan(LINES).values();
+        if (!isFirstRelease
+                && !tx.scan(BY_NONCE)
+                        .values()
+                        .equals(lines.stream()
+                                .sorted(Comparator.comparing(Line::nonce))
+                                .toList())) {
+            onProblem.accept("the index differs from the table");
+        }
+        return lines;
     }
 
     @Override
@@ -50,6 +70,9 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
             writer.put(HEAD, true, new Head(line.position()));
         } else {
             checkAddedField();
+            if (line.position() % 8 == 0) {
+                all();
+            }
             writer.put(LATER_HEAD, true, new LaterHead(line.position(), Optional.of(line.position())));
         }
         if (line.dueMs() != 0) {

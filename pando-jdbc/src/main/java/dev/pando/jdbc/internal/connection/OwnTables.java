@@ -2,14 +2,15 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.sql.SqlText;
+import dev.pando.sqlite.internal.transactional.SqlAgenda;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Hides Pando's table from the application, because tools such as Flyway refuse a schema that is not empty. Stateless. */
+/** Hides Pando's tables from the application, because tools such as Flyway refuse a schema that is not empty. Stateless. */
 final class OwnTables {
-    private static final String TABLE = "pando_records";
+    private static final List<String> TABLES = List.of("pando_records", SqlAgenda.TABLE);
     private static final Set<String> SCHEMA_TABLES = Set.of("SQLITE_MASTER", "SQLITE_SCHEMA");
     private static final Pattern MENTION = Pattern.compile("(?i)sqlite_(master|schema)");
 
@@ -29,7 +30,8 @@ final class OwnTables {
         }
         String unqualified = QUALIFIER.matcher(select).replaceAll("$1");
         String columns = ROW_ID.matcher(select).find() ? "*, rowid" : "*";
-        String visible = " AS (SELECT " + columns + " FROM main.sqlite_schema WHERE tbl_name <> '" + TABLE + "')";
+        String visible = " AS (SELECT " + columns + " FROM main.sqlite_schema WHERE tbl_name NOT IN ('"
+                + String.join("', '", TABLES) + "'))";
         String views = " sqlite_master" + visible + ", sqlite_schema" + visible;
         Matcher with = WITH.matcher(unqualified);
         return with.find()
@@ -44,7 +46,7 @@ final class OwnTables {
                 .anyMatch(SCHEMA_TABLES::contains);
     }
 
-    /** Removes the rows about Pando's table from a result of the metadata. */
+    /** Removes the rows about Pando's tables from a result of the metadata. */
     static Rows hideInMetadata(Rows metadata) {
         int column = metadata.columns().stream().map(Rows.Column::name).toList().indexOf("TABLE_NAME");
         if (column < 0) {
@@ -53,7 +55,7 @@ final class OwnTables {
         return new Rows(
                 metadata.columns(),
                 metadata.values().stream()
-                        .filter(row -> !TABLE.equals(row.get(column)))
+                        .filter(row -> !TABLES.contains(String.valueOf(row.get(column))))
                         .toList());
     }
 }

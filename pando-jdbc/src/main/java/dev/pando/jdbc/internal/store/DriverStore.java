@@ -7,6 +7,7 @@ import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
+import dev.pando.service.agenda.AgendaRows;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
@@ -18,6 +19,7 @@ import dev.pando.sqlite.internal.changes.DriverChanges;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.sqlite.internal.transactional.RecordedDatabase;
+import dev.pando.sqlite.internal.transactional.SqlAgenda;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
@@ -222,6 +224,16 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<Connection, T> query) {
         return database.beginRead(query);
+    }
+
+    @Override
+    public boolean hasAgenda() {
+        return true;
+    }
+
+    @Override
+    public AgendaRows agendaOf(Object state) {
+        return new SqlAgenda((Connection) state);
     }
 
     @Override

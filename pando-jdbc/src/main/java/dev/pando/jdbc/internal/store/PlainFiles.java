@@ -38,7 +38,7 @@ public final class PlainFiles {
         }
     }
 
-    /** Writes a snapshot to a new file, without Pando's table. The file appears only once it is complete and synced. */
+    /** Writes a snapshot to a new file, without Pando's tables. The file appears only once it is complete and synced. */
     public static void export(Snapshot snapshot, Path target) throws SQLException, IOException {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString(), null, "the file already exists");
@@ -53,6 +53,7 @@ public final class PlainFiles {
             try (SQLiteConnection copy = open(file, new Properties());
                     Statement statement = copy.createStatement()) {
                 statement.execute("PRAGMA journal_mode = DELETE");
+                statement.execute("DROP TABLE IF EXISTS pando_agenda");
                 statement.execute("DROP TABLE pando_records"); // its commit syncs the file
             }
             Files.move(file, target);

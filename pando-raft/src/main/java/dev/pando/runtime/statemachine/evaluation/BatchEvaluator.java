@@ -27,6 +27,7 @@ import dev.pando.runtime.statemachine.result.AppliedIndexWaiters;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -327,6 +328,16 @@ public final class BatchEvaluator implements EffectSource {
         @Override
         public void addEffect(byte[] effect) {
             add(null, machine.id(), effect);
+        }
+
+        @Override
+        public void runAside(Runnable task) {
+            ThreadFactory threads = environment.taskThreads();
+            if (threads == null) {
+                task.run();
+            } else {
+                threads.newThread(task).start();
+            }
         }
 
         @Override

@@ -29,7 +29,7 @@ final class SqlBrowser {
     private static final int MAX_STATEMENT_CHARS = 10_000;
 
     private static final String TABLES = "SELECT name AS \"table\" FROM sqlite_schema WHERE type IN ('table', 'view')"
-            + " AND name NOT LIKE 'sqlite^_%' ESCAPE '^' AND name NOT IN ('pando_chunks', 'pando_local', 'pando_records',"
+            + " AND name NOT LIKE 'sqlite^_%' ESCAPE '^' AND name NOT IN ('pando_agenda', 'pando_chunks', 'pando_local', 'pando_records',"
             + " 'pando_reset') ORDER BY name";
 
     private final Link link;

@@ -2,6 +2,7 @@ package dev.pando.sqlite.internal.transactional;
 
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
+import dev.pando.service.agenda.AgendaRows;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
@@ -125,6 +126,16 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<Connection, T> query) {
         return migrations.readable().beginRead(query);
+    }
+
+    @Override
+    public boolean hasAgenda() {
+        return true;
+    }
+
+    @Override
+    public AgendaRows agendaOf(Object state) {
+        return new SqlAgenda((Connection) state);
     }
 
     @Override

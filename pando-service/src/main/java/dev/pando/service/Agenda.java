@@ -1,0 +1,53 @@
+package dev.pando.service;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The work that a transactional service does later: scheduled commands, and the messages of its outboxes. A change to it
+ * is part of the handler's transaction. A {@link Transaction} is an agenda, and a SQLite handler gets one from
+ * {@code Sqlite.agenda}.
+ *
+ * @apiNote Application API. Only Pando implements this interface.
+ * @since 0.7
+ */
+public interface Agenda {
+    /**
+     * A command that has yet to take effect.
+     *
+     * @param command the command's declared name
+     */
+    record Scheduled(String id, Instant time, String command) {}
+
+    /**
+     * Runs a declared command once the leader's clock reaches a time. It replaces any command with the same id. If its
+     * handler throws, even a declared error, the leader retries it. Its result is discarded.
+     *
+     * @param id 1 to 256 printable characters
+     * @throws IllegalArgumentException if the id is invalid, or the command is not declared
+     */
+    default void schedule(String id, Instant time, Command<?> command) {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+
+    /** Removes a scheduled command, and returns whether there was one. */
+    default boolean cancel(String id) {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+
+    /** Returns the first scheduled commands whose ids start with a text, in the order of their ids. Queries may call it. */
+    default List<Scheduled> scheduled(String idPrefix, int limit) {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+
+    /**
+     * Adds a message, which the leader delivers after the commit.
+     *
+     * @throws QuotaExceededException if the outbox is full
+     * @throws IllegalArgumentException if the handlers lack {@link Handlers#onOutbox} for this outbox, or JSON cannot
+     *     hold the message exactly
+     */
+    default <M> void send(Outbox<M> outbox, M message) {
+        throw new UnsupportedOperationException("Only Pando implements this interface.");
+    }
+}

@@ -1,0 +1,60 @@
+package dev.pando.service;
+
+import dev.pando.StateMachine;
+import dev.pando.service.store.EffectStore;
+import java.util.List;
+
+/**
+ * All deadlines of a transactional service: the application's own, its scheduled commands, and the filling of its indexes.
+ * A failure of one kind delays no other. Runs on the state machine thread.
+ */
+final class DeadlineKinds<W, V> {
+    private final List<DeadlineEvaluator<W, V>> kinds;
+
+    DeadlineKinds(List<Deadlines<W, V>> all, Service service, EffectStore<W, V> store, long timeoutNanos) {
+        this.kinds = all.stream()
+                .map(deadlines -> new DeadlineEvaluator<>(deadlines, service, store, timeoutNanos))
+                .toList();
+    }
+
+    void endBackoff() {
+        kinds.forEach(DeadlineEvaluator::endBackoff);
+    }
+
+    void afterChange() {
+        kinds.forEach(DeadlineEvaluator::afterChange);
+    }
+
+    void beginBatch(TransactionBatch batch) {
+        for (DeadlineEvaluator<W, V> kind : kinds) {
+            kind.beginBatch(batch);
+            passOnChange(kind);
+        }
+    }
+
+    void beforeCommand(TransactionBatch batch) {
+        for (DeadlineEvaluator<W, V> kind : kinds) {
+            kind.beforeCommand(batch);
+            passOnChange(kind);
+        }
+    }
+
+    private void passOnChange(DeadlineEvaluator<W, V> kind) {
+        boolean hasChanged = kind.takeOwnChange();
+        if (hasChanged) {
+            afterChange();
+        }
+    }
+
+    /** Returns when the next batch is due for a deadline. */
+    long nextBatchMs(TransactionBatch batch) {
+        long dueMs = StateMachine.NO_DEADLINE;
+        for (DeadlineEvaluator<W, V> kind : kinds) {
+            passOnChange(kind); // an abandoned run has ended its turn early
+        }
+        for (DeadlineEvaluator<W, V> kind : kinds) {
+            dueMs = Math.min(dueMs, kind.nextBatchMs(batch));
+        }
+        return dueMs;
+    }
+}

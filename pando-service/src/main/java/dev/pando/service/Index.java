@@ -1,0 +1,50 @@
+package dev.pando.service;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.service.tables.KeyCodec;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares another order of a {@link Table}'s rows, which Pando maintains. Create it with {@link Table#index}, keep it in
+ * a constant, and pass it to {@link Tables#indexes}. Immutable.
+ *
+ * @param <K> the type of the table's keys
+ * @param <V> the type of the table's values
+ *
+ * @apiNote Application API.
+ * @since 0.7
+ */
+public final class Index<K, V> {
+    final Table<K, V> table;
+
+    /** The name under which the entries are stored, which no table can have. */
+    final String storedName;
+
+    final KeyCodec<Object> keys;
+    final Function<? super V, ? extends @Nullable Object> function;
+    final boolean isUnique;
+
+    Index(
+            Table<K, V> table,
+            String storedName,
+            KeyCodec<Object> keys,
+            Function<? super V, ? extends @Nullable Object> function,
+            boolean isUnique) {
+        this.table = table;
+        this.storedName = storedName;
+        this.keys = keys;
+        this.function = function;
+        this.isUnique = isUnique;
+    }
+
+    /** Returns a copy under which a write fails with {@link CommandRejectedException} if another row has its index key. */
+    public Index<K, V> unique() {
+        return new Index<>(table, storedName, keys, function, /* isUnique= */ true);
+    }
+
+    @Override
+    public String toString() {
+        return "index '" + storedName.substring(storedName.indexOf('@') + 1) + "' of " + table;
+    }
+}

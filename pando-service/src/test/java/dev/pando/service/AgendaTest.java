@@ -1,0 +1,232 @@
+package dev.pando.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.StateMachine;
+import dev.pando.Status.Failure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs scheduled commands and outboxes in virtual time. */
+final class AgendaTest {
+    record Note(String text) implements Command<Void> {}
+
+    record Later(String id, long atMs, String text) implements Command<Void> {}
+
+    record Cancel(String id) implements Command<Void> {}
+
+    record Send(String text, boolean fails) implements Command<Void> {}
+
+    private static final Table<Long, String> NOTES = Table.of("notes", Long.class, String.class);
+    private static final Tables TABLES = Tables.onHeap(NOTES);
+    private static final Outbox<String> MAILS = Outbox.of("mails", String.class).maxMessages(5);
+    private static final Service SERVICE = Service.named("office")
+            .command("note", Note.class)
+            .command("later", Later.class)
+            .command("cancel", Cancel.class)
+            .command("send", Send.class);
+
+    private final TestLeader leader = new TestLeader();
+    private final Set<String> failing = new HashSet<>();
+    private final List<String> attempts = new ArrayList<>();
+    private final Map<String, Set<UUID>> ids = new HashMap<>();
+    private OpenTables tables;
+    private DrivenService office;
+
+    @BeforeEach
+    void open(@TempDir Path dir) throws Exception {
+        leader.dateMs = 0;
+        tables = new OpenTables(dir, TABLES);
+        start(handlers());
+    }
+
+    private void start(Handlers<Transaction, ReadTransaction> handlers) {
+        leader.term++;
+        office = new DrivenService(handlers, tables, leader);
+        office.batch();
+    }
+
+    private Handlers<Transaction, ReadTransaction> handlers() {
+        return SERVICE.transactional(TABLES)
+                .onVoidCommand(Note.class, (tx, note) -> {
+                    tx.put(NOTES, tx.scan(NOTES).count(), note.text + "@" + leader.dateMs);
+                    check(note.text);
+                })
+                .onVoidCommand(
+                        Later.class,
+                        (tx, later) -> tx.schedule(later.id, Instant.ofEpochMilli(later.atMs), new Note(later.text)))
+                .onVoidCommand(Cancel.class, (tx, cancel) -> tx.cancel(cancel.id))
+                .onVoidCommand(Send.class, (tx, send) -> {
+                    tx.send(MAILS, send.text);
+                    if (send.fails) {
+                        throw new IllegalStateException("a bug");
+                    }
+                })
+                .onOutbox(MAILS, (id, text) -> {
+                    attempts.add(text);
+                    ids.computeIfAbsent(text, first -> new HashSet<>()).add(id);
+                    check(text);
+                });
+    }
+
+    private void check(String text) throws IOException {
+        if (failing.contains(text)) {
+            throw new IOException("It is down.");
+        }
+    }
+
+    private List<String> notes() throws Exception {
+        return tables.read(tx -> tx.scan(NOTES).values());
+    }
+
+    @Test
+    void commandsRunOnceAtTheirTimesUnlessTheyAreReplacedOrCancelled() throws Exception {
+        office.batch(
+                new Later("b", 900, "old"),
+                new Later("a,\"", 500, "a"),
+                new Later("c", 100, "c"),
+                new Later("b", 200, "b"));
+        office.batch(new Cancel("c"), new Cancel("unknown"));
+        assertThat(tables.<List<Agenda.Scheduled>>read(tx -> tx.scheduled("", 10)))
+                .containsExactly(
+                        new Agenda.Scheduled("a,\"", Instant.ofEpochMilli(500), "note"),
+                        new Agenda.Scheduled("b", Instant.ofEpochMilli(200), "note"));
+        assertThat(tables.<List<Agenda.Scheduled>>read(tx -> tx.scheduled("a", 10)))
+                .hasSize(1);
+
+        office.pass(Duration.ofMillis(300));
+        start(handlers());
+        office.pass(Duration.ofHours(1));
+
+        assertThat(notes()).containsExactly("b@200", "a@500");
+        assertThat(office.dueMs).isEqualTo(StateMachine.NO_DEADLINE);
+    }
+
+    @Test
+    void cancellationThatIsNeverAppendedLosesNoCommand() throws Exception {
+        office.batch(new Later("a", 500, "a"));
+        start(handlers());
+
+        office.evaluate(new Cancel("a"));
+        office.batch();
+        office.pass(Duration.ofSeconds(1));
+
+        assertThat(notes()).containsExactly("a@500");
+    }
+
+    @Test
+    void failingCommandIsRetriedAndDelaysNoOther() throws Exception {
+        failing.add("bad");
+        office.batch(new Later("bad", 100, "bad"), new Later("good", 100, "good"));
+        office.pass(Duration.ofSeconds(20));
+        office.batch(new Later("past", 0, "past"));
+        office.pass(Duration.ofMillis(50));
+        assertThat(notes()).map(note -> note.replaceAll("\\d\\d$", "")).containsExactly("good@1", "past@200");
+        assertThat(leader.failures).containsExactly(Failure.Kind.DEADLINE);
+        assertThat(leader.logged).hasSizeBetween(3, 6).first().asString().contains("'bad'");
+
+        failing.clear();
+        office.pass(Duration.ofMinutes(1));
+
+        assertThat(notes()).hasSize(3);
+        assertThat(leader.failures).isEmpty();
+    }
+
+    @Test
+    void jobExistsOnceAndRunsOnceAfterAnOutage() throws Exception {
+        Handlers<Transaction, ReadTransaction> withJob =
+                handlers().every("tick", Duration.ofSeconds(10), new Note("tick"));
+        for (int restart = 0; restart < 3; restart++) {
+            start(withJob);
+            office.pass(Duration.ofSeconds(8));
+        }
+        leader.dateMs += 100_000;
+        start(withJob);
+        office.pass(Duration.ofSeconds(7));
+        start(handlers());
+        office.pass(Duration.ofMinutes(1));
+
+        assertThat(notes()).containsExactly("tick@10000", "tick@20000", "tick@124000", "tick@130000");
+    }
+
+    @Test
+    void onlyCommittedMessagesAreDeliveredInOrder() {
+        office.evaluate(new Send("discarded", false));
+        office.batch(new Send("a", false), new Send("undone", true), new Send("b", false));
+        assertThat(attempts).isEmpty();
+
+        office.pass(Duration.ofMinutes(5));
+
+        assertThat(attempts).containsExactly("a", "b");
+        assertThat(office.dueMs).isEqualTo(StateMachine.NO_DEADLINE);
+    }
+
+    @Test
+    void failingMessageIsRetriedUnderOneIdWhileLaterOnesPass() {
+        failing.add("bad");
+        office.batch(new Send("bad", false), new Send("a", false));
+        office.pass(Duration.ofSeconds(10));
+        office.batch(new Send("b", false));
+        office.pass(Duration.ofMillis(100));
+        assertThat(attempts).containsExactly("bad", "a", "bad", "bad", "bad", "b");
+        assertThat(leader.failures).containsExactly(Failure.Kind.OUTBOX);
+
+        failing.clear();
+        office.pass(Duration.ofMinutes(5));
+
+        assertThat(attempts).hasSize(7);
+        assertThat(ids.get("bad")).hasSize(1).isNotEqualTo(ids.get("a"));
+        assertThat(leader.failures).isEmpty();
+    }
+
+    @Test
+    void messageWhoseRemovalIsLostIsDeliveredAgainUnderItsId() {
+        office.batch(new Send("a", false));
+        office.batch();
+        office.evaluate();
+        office.batch(new Send("b", false));
+        office.pass(Duration.ofMinutes(1));
+
+        assertThat(attempts).containsExactly("a", "b", "a");
+        assertThat(ids.get("a")).hasSize(1);
+    }
+
+    @Test
+    void fullOutboxFailsOnlyTheCommandsThatSend() {
+        failing.add("m");
+        Command<?>[] six = Stream.generate(() -> new Send("m", false)).limit(6).toArray(Command<?>[]::new);
+
+        assertThat(office.batch(six)).singleElement().asString().contains("outbox 'mails' is full");
+        assertThat(office.batch(new Note("n"))).isEmpty();
+
+        failing.clear();
+        office.pass(Duration.ofMinutes(1));
+        assertThat(office.batch(six)).hasSize(1);
+    }
+
+    @Test
+    void mistakesFailTheirCalls() {
+        assertThat(office.batch(new Later("", 0, "a")))
+                .singleElement()
+                .asString()
+                .contains("1 to 256 printable characters");
+        start(SERVICE.transactional(TABLES).onVoidCommand(Send.class, (tx, send) -> tx.send(MAILS, "a")));
+        assertThat(office.batch(new Send("a", false)))
+                .singleElement()
+                .asString()
+                .contains("Handlers.onOutbox()");
+    }
+}

@@ -1,0 +1,64 @@
+package dev.pando.service;
+
+import dev.pando.CommandRejectedException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs a service's state machine as its leader would, without a member. Deliveries run within the batch. */
+final class DrivenService {
+    final TestLeader leader;
+
+    private final Service service;
+    private final TransactionalMachine<?, ?> machine;
+
+    /** When the next batch is due, in replicated time. */
+    long dueMs;
+
+    DrivenService(Handlers<Transaction, ReadTransaction> handlers, OpenTables tables, TestLeader leader) {
+        this.leader = leader;
+        this.service = handlers.service();
+        this.machine = new TransactionalMachine<>(handlers, tables.store, 0, Long.MAX_VALUE);
+    }
+
+    /** Evaluates and applies a batch, and returns the failures of its commands. */
+    List<String> batch(Command<?>... commands) {
+        evaluate(commands);
+        List<String> failures = new ArrayList<>();
+        for (byte[] effect : leader.effects) {
+            try {
+                machine.applyEffect(leader, ByteBuffer.wrap(effect));
+            } catch (CommandRejectedException e) {
+                failures.add(e.getMessage());
+            }
+        }
+        machine.endBatch();
+        return failures;
+    }
+
+    /** Evaluates a batch that is never appended. */
+    void evaluate(Command<?>... commands) {
+        leader.effects.clear();
+        machine.begin(leader);
+        for (Command<?> command : commands) {
+            leader.effects.add(machine.evaluate(service.type().commands().encode(command), 1));
+        }
+        dueMs = machine.end();
+    }
+
+    /** Advances both clocks, and runs each batch that becomes due. */
+    void pass(Duration time) {
+        long endMs = leader.timeMs + time.toMillis();
+        while (dueMs <= endMs) {
+            advanceTo(Math.max(dueMs, leader.timeMs));
+            batch();
+        }
+        advanceTo(endMs);
+    }
+
+    private void advanceTo(long timeMs) {
+        leader.dateMs += timeMs - leader.timeMs;
+        leader.timeMs = timeMs;
+    }
+}
