@@ -57,6 +57,7 @@ has_namespaces() {
 has_tool() {
   case $1 in
     chromium) has_command chromium chromium chromium-browser google-chrome ;;
+    nginx) has_command nginx-light nginx /usr/sbin/nginx ;;
     go-dqlite) dpkg -s "${go_packages[@]}" >/dev/null 2>&1 || install_packages "${go_packages[@]}" ;;
     jdk25) has_jdk25 ;;
     kubernetes) has_kubernetes ;;
@@ -74,6 +75,7 @@ has_tool() {
 remedy() {
   case $1 in
     chromium) echo "install Chromium or Chrome" ;;
+    nginx) echo "install nginx" ;;
     go-dqlite) echo "install Debian's packages ${go_packages[*]}" ;;
     history) echo "use a git clone, and run 'git fetch --unshallow' if it is shallow" ;;
     jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;

@@ -83,7 +83,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <excludePackageNames>dev.pando.service.store,dev.pando.service.tools,dev.pando.service.values</excludePackageNames>
+              <excludePackageNames>dev.pando.service.agenda,dev.pando.service.store,dev.pando.service.tools,dev.pando.service.values</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>

@@ -15,6 +15,7 @@ import dev.pando.http.context.ServerSettings;
 import dev.pando.http.endpoints.MemberApi;
 import dev.pando.http.endpoints.PlainEndpoints;
 import dev.pando.http.host.HostApi;
+import dev.pando.http.server.Origins;
 import dev.pando.http.streams.WatchedMap;
 import dev.pando.internal.limit.HeapLimit;
 import dev.pando.recipes.ShardedMap;
@@ -52,7 +53,8 @@ public final class HttpOptions {
             null,
             20_000,
             Duration.ofSeconds(30),
-            Tuning.DEFAULTS);
+            Tuning.DEFAULTS,
+            Origins.NONE);
 
     private final BearerTokens tokens;
     private final @Nullable TlsOptions tls;
@@ -67,6 +69,7 @@ public final class HttpOptions {
     private final int maxFollowers;
     private final Duration timeout;
     private final Tuning tuning;
+    private final Origins origins;
 
     /**
      * Settings that only tests change.
@@ -91,7 +94,8 @@ public final class HttpOptions {
             @Nullable Supplier<String> metrics,
             int maxFollowers,
             Duration timeout,
-            Tuning tuning) {
+            Tuning tuning,
+            Origins origins) {
         this.tokens = tokens;
         this.tls = tls;
         this.maps = maps;
@@ -102,6 +106,7 @@ public final class HttpOptions {
         this.maxFollowers = maxFollowers;
         this.timeout = timeout;
         this.tuning = tuning;
+        this.origins = origins;
     }
 
     /**
@@ -122,7 +127,7 @@ public final class HttpOptions {
         return new HttpServer(
                 resources -> new MemberApi(
                         resources.contextOf(member, Optional.empty(), settings.maps(), recipes),
-                        PlainEndpoints.ofMember(settings.metrics(), recipes.services())),
+                        PlainEndpoints.ofMember(settings)),
                 controlled.accessControl(),
                 controlled.accessGroup(),
                 member.closed(),
@@ -189,7 +194,8 @@ public final class HttpOptions {
     }
 
     private HttpOptions withTokens(BearerTokens accepted) {
-        return new HttpOptions(accepted, tls, maps, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(
+                accepted, tls, maps, recipes, shards, client, metrics, maxFollowers, timeout, tuning, origins);
     }
 
     /**
@@ -201,7 +207,8 @@ public final class HttpOptions {
      */
     public HttpOptions tls(TlsOptions files) {
         Objects.requireNonNull(files, "files");
-        return new HttpOptions(tokens, files, maps, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(
+                tokens, files, maps, recipes, shards, client, metrics, maxFollowers, timeout, tuning, origins);
     }
 
     /**
@@ -223,7 +230,8 @@ public final class HttpOptions {
         if (all.stream().map(ServedMap::name).distinct().count() < all.size()) {
             throw new IllegalArgumentException("Two of the served maps have the same name. List each map once.");
         }
-        return new HttpOptions(tokens, tls, all, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(
+                tokens, tls, all, recipes, shards, client, metrics, maxFollowers, timeout, tuning, origins);
     }
 
     /**
@@ -284,7 +292,8 @@ public final class HttpOptions {
     }
 
     private HttpOptions with(ServedRecipes served) {
-        return new HttpOptions(tokens, tls, maps, served, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(
+                tokens, tls, maps, served, shards, client, metrics, maxFollowers, timeout, tuning, origins);
     }
 
     /**
@@ -297,7 +306,8 @@ public final class HttpOptions {
     public HttpOptions shards(int count, Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
         String unused = ShardedMap.groupOf("map", count, ""); // checks the count
-        return new HttpOptions(tokens, tls, maps, recipes, count, connect, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(
+                tokens, tls, maps, recipes, count, connect, metrics, maxFollowers, timeout, tuning, origins);
     }
 
     /**
@@ -310,13 +320,15 @@ public final class HttpOptions {
      */
     public HttpOptions client(Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
-        return new HttpOptions(tokens, tls, maps, recipes, shards, connect, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(
+                tokens, tls, maps, recipes, shards, connect, metrics, maxFollowers, timeout, tuning, origins);
     }
 
     /** Serves metrics at {@code /metrics}. The supplier is called per request and returns Prometheus text format. */
     public HttpOptions metrics(Supplier<String> scrape) {
         Objects.requireNonNull(scrape, "scrape");
-        return new HttpOptions(tokens, tls, maps, recipes, shards, client, scrape, maxFollowers, timeout, tuning);
+        return new HttpOptions(
+                tokens, tls, maps, recipes, shards, client, scrape, maxFollowers, timeout, tuning, origins);
     }
 
     /** Sets the maximum number of clients that stream, or wait for a lock or an item, at once. Default: 20,000. */
@@ -324,7 +336,7 @@ public final class HttpOptions {
         if (count < 1) {
             throw new IllegalArgumentException("maxFollowers must be at least 1, not " + count + ".");
         }
-        return new HttpOptions(tokens, tls, maps, recipes, shards, client, metrics, count, timeout, tuning);
+        return new HttpOptions(tokens, tls, maps, recipes, shards, client, metrics, count, timeout, tuning, origins);
     }
 
     /**
@@ -337,11 +349,44 @@ public final class HttpOptions {
             throw new IllegalArgumentException("The HTTP request timeout must be at least 1 ms, not " + ms + " ms.");
         }
         Duration bounded = Duration.ofMillis(Math.min(ms, MAX_TIMEOUT_MS));
-        return new HttpOptions(tokens, tls, maps, recipes, shards, client, metrics, maxFollowers, bounded, tuning);
+        return new HttpOptions(
+                tokens, tls, maps, recipes, shards, client, metrics, maxFollowers, bounded, tuning, origins);
+    }
+
+    /**
+     * Declares where browsers reach this server through a reverse proxy. The server then accepts requests from the
+     * console at that address, and {@code /openapi.json} names it. The proxy must remove the URL's path.
+     *
+     * @param url such as {@code https://admin.example.com/pando/}
+     * @since 0.7
+     */
+    public HttpOptions publicUrl(String url) {
+        return with(origins.withPublicUrl(Objects.requireNonNull(url, "url")));
+    }
+
+    /**
+     * Lets the pages of other origins call the commands and queries of the {@link #services}, and no other route. Such
+     * a page needs the same token as any other caller.
+     *
+     * @param allowed such as {@code https://app.example.com}; there is no wildcard
+     * @since 0.7
+     */
+    public HttpOptions allowedOrigins(String... allowed) {
+        return with(origins.withServiceOrigins(List.of(allowed)));
+    }
+
+    private HttpOptions with(Origins declared) {
+        return new HttpOptions(
+                tokens, tls, maps, recipes, shards, client, metrics, maxFollowers, timeout, tuning, declared);
+    }
+
+    Origins origins() {
+        return origins;
     }
 
     HttpOptions tuning(Tuning changed) {
-        return new HttpOptions(tokens, tls, maps, recipes, shards, client, metrics, maxFollowers, timeout, changed);
+        return new HttpOptions(
+                tokens, tls, maps, recipes, shards, client, metrics, maxFollowers, timeout, changed, origins);
     }
 
     HttpOptions keepAlive(Duration longest) {
@@ -380,7 +425,8 @@ public final class HttpOptions {
                 timeout,
                 tuning.keepAlive(),
                 tuning.bodyBytes(),
-                tuning.nanoTime());
+                tuning.nanoTime(),
+                origins.publicUrl());
     }
 
     int maxFollowers() {

@@ -138,8 +138,11 @@ public final class HttpServer implements AutoCloseable {
         this.tokens = new TokenFiles(options.tokens(), access.audit());
         InvalidTokenTracker wrongTokens =
                 new InvalidTokenTracker(options.tuning().nanoTime());
-        Guard guard =
-                new Guard(new Authenticator(access, tokens, trusted, isLoopback, wrongTokens), group, wanted.host());
+        Guard guard = new Guard(
+                new Authenticator(access, tokens, trusted, isLoopback, wrongTokens),
+                group,
+                wanted.host(),
+                options.origins());
         this.requests = new GracefulHandler(new Router(
                 api,
                 guard,

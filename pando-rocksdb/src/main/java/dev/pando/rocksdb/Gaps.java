@@ -101,11 +101,29 @@ final class Gaps {
             return;
         }
         Gap last = lastBelow(range.to);
-        if (last != null && last.range.endsAfter(range.from)) {
+        if (range.isEmpty() || (last != null && last.range.endsAfter(range.from))) {
             return; // another scan was faster
         }
-        add(new Gap(range, version));
+        add(new Gap(absorbNeighbours(range, last, version), version));
         splitByPutsAfter(version);
+    }
+
+    /**
+     * Removes the adjacent gaps of the same version, and returns a range that includes them. Otherwise a scan over more
+     * gaps than the memory holds would evict each one just before the next scan needs it.
+     */
+    private KeyRange absorbNeighbours(KeyRange range, @Nullable Gap below, long version) {
+        Gap above = range.to == null ? null : byStart.get(range.to);
+        KeyRange joined = range;
+        if (below != null && below.since == version && Arrays.equals(below.range.to, range.from)) {
+            remove(below);
+            joined = new KeyRange(below.range.from, joined.to);
+        }
+        if (above != null && above.since == version) {
+            remove(above);
+            joined = new KeyRange(joined.from, above.range.to);
+        }
+        return joined;
     }
 
     private void splitByPutsAfter(long version) {

@@ -79,7 +79,7 @@ final class BuiltInQueries {
                         ? beginDescribe(effects)
                         : () -> ExactJson.treeOf(describe(store, null));
             case BuiltIn.PREPARE ->
-                () -> ExactJson.treeOf(prepare(ExactJson.convert(query.arguments(), BuiltIn.Unprepared.class)));
+                () -> ExactJson.treeOf(prepare(ExactJson.convert(query.arguments(), BuiltIn.Unprepared.class), store));
             case BuiltIn.FIND_KEY -> beginLookup(ExactJson.convert(query.arguments(), KeyLookup.class));
             case BuiltIn.BROWSE ->
                 store instanceof Browsable browsable ? beginBrowse(query, browsable) : rejection(notBrowsable());
@@ -123,18 +123,19 @@ final class BuiltInQueries {
                 outboxBacklog);
     }
 
-    private BuiltIn.Prepared prepare(BuiltIn.Unprepared request) {
+    private BuiltIn.Prepared prepare(BuiltIn.Unprepared request, Object store) {
         RequestType type = service.declarations().typedRequest(request.request());
-        return new BuiltIn.Prepared(type.kind(), type.hasResult(), frameOf(type, request));
+        return new BuiltIn.Prepared(type.kind(), type.hasResult(), frameOf(type, request, store));
     }
 
-    private byte[] frameOf(RequestType type, BuiltIn.Unprepared request) {
+    private byte[] frameOf(RequestType type, BuiltIn.Unprepared request, Object store) {
         byte[] json = request.json().getBytes(UTF_8);
         if (type.kind() == JsonService.Kind.QUERY) {
-            Query<?> query = (Query<?>) type.body().decodeTyped(json);
+            Query<?> query = (Query<?>) type.body().decodeTyped(json, /* isRounded= */ false);
             return service.queries().queries().encode(query);
         }
-        Command<?> command = RequestKeying.typedCommand(service, type, json, request.key());
+        Command<?> command =
+                RequestKeying.typedCommand(service, type, json, request.key(), !(store instanceof EffectStore));
         return service.type().commands().encode(command);
     }
 

@@ -1,7 +1,6 @@
 package dev.pando.service;
 
 import dev.pando.StateMachine;
-import dev.pando.Status.Failure;
 import dev.pando.internal.service.AbandonableRun.Handler;
 import dev.pando.service.Deadlines.Due;
 import dev.pando.service.effects.Effect;
@@ -43,7 +42,8 @@ final class DeadlineEvaluator<W, V> {
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
 
-    private final DeadlineShare share = new DeadlineShare();
+    private final OngoingFailures failures;
+    private final DeadlineShare share;
 
     /** How long a due deadline of this batch may have to wait for the write lock; 0 if none waits. */
     private long lockWaitMs;
@@ -65,8 +65,8 @@ final class DeadlineEvaluator<W, V> {
     private boolean hasHandlerChangedState;
     private boolean hasOwnChange;
 
-    /** Whether the status shows a failure of these deadlines, and not only of another kind. */
-    private boolean hasReported;
+    /** Whether a later row has succeeded since the last failure. */
+    private boolean hasProgressed;
 
     /** The last row that has failed, after which the search continues until the retry; null if none has. */
     private byte @Nullable [] failedRow;
@@ -77,7 +77,14 @@ final class DeadlineEvaluator<W, V> {
     /** 0 unless something has failed. */
     private long backoffMs;
 
-    DeadlineEvaluator(Deadlines<W, V> deadlines, Service service, EffectStore<W, V> store, long timeoutNanos) {
+    DeadlineEvaluator(
+            Deadlines<W, V> deadlines,
+            Service service,
+            EffectStore<W, V> store,
+            long timeoutNanos,
+            OngoingFailures failures) {
+        this.failures = failures;
+        this.share = new DeadlineShare(deadlines.isBackground());
         this.deadlines = deadlines;
         this.service = service;
         this.store = store;
@@ -162,6 +169,7 @@ final class DeadlineEvaluator<W, V> {
             failed(batch, run, run.causeOf(thrown), due.row());
             return;
         }
+        hasProgressed = true;
         succeeded(batch);
         Effect effect = run.toEffect(Effect.DEADLINE, null, changes);
         if (!effect.changesNothing()) {
@@ -206,16 +214,21 @@ final class DeadlineEvaluator<W, V> {
             return Math.max(dueMs, batch.leader.basis().timeMs() + (shared.isOpenToHandlers() ? 0 : lockWaitMs));
         }
         // After slow deadlines, the callers of this batch get time to submit their next commands.
-        long restMs = batch.leader.hasCommands() ? Math.min(share.debtMs(), MAX_REST_MS) : 0;
+        boolean hasCallers = batch.leader.hasCommands() || share.expectsCommands(batch.leader.nanoTime());
+        long restMs = hasCallers ? Math.min(share.debtMs(), MAX_REST_MS) : 0;
         long spentMs = restMs == 0 ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(batch.elapsedNanos()));
         return Math.max(dueMs, batch.leader.basis().timeMs() + (hasMovedOn() ? spentMs + restMs : MIN_INTERVAL_MS));
     }
 
-    /** Returns the replicated time of the next deadline or retry. Later rows precede a retry, so that none starves. */
+    /**
+     * Returns the replicated time of the next deadline or retry. Later rows precede a retry, so that none starves. If they
+     * keep falling due, the retry waits for one more back-off.
+     */
     private long findNext(TransactionBatch batch) {
         long nowMs = batch.leader.basis().timeMs();
         long dueMs = lookUp(batch);
-        if (failedRow == null || dueMs <= nowMs) {
+        boolean isRetryStarved = hasProgressed && nowMs >= retryAtMs + backoffMs;
+        if (failedRow == null || (dueMs <= nowMs && !isRetryStarved)) {
             return dueMs;
         }
         if (nowMs < retryAtMs) {
@@ -262,10 +275,9 @@ final class DeadlineEvaluator<W, V> {
     }
 
     private void succeeded(TransactionBatch batch) {
-        if (hasReported && (failedRow == null || deadlines.isIdle())) {
-            hasReported = false;
+        if (failures.includes(this) && (failedRow == null || deadlines.isIdle())) {
             endBackoff();
-            batch.leader.clearFailure(Failure.Kind.DEADLINE);
+            failures.clear(this, batch);
         }
     }
 
@@ -279,8 +291,8 @@ final class DeadlineEvaluator<W, V> {
         String summary =
                 deadlines.noun() + " of " + service + " failed, and changed nothing. Commands continue, and the"
                         + " leader retries it. Correct the data or its code.";
-        hasReported = true;
-        batch.leader.reportFailure(Failure.Kind.DEADLINE, summary, cause);
+        hasProgressed = false;
+        failures.report(this, batch, summary, cause);
     }
 
     private void startBackoff(TransactionBatch batch, HandlerRun run) {

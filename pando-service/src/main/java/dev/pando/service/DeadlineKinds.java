@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.StateMachine;
+import dev.pando.Status.Failure;
 import dev.pando.service.store.EffectStore;
 import java.util.List;
 
@@ -12,8 +13,9 @@ final class DeadlineKinds<W, V> {
     private final List<DeadlineEvaluator<W, V>> kinds;
 
     DeadlineKinds(List<Deadlines<W, V>> all, Service service, EffectStore<W, V> store, long timeoutNanos) {
+        OngoingFailures failures = new OngoingFailures(Failure.Kind.DEADLINE);
         this.kinds = all.stream()
-                .map(deadlines -> new DeadlineEvaluator<>(deadlines, service, store, timeoutNanos))
+                .map(deadlines -> new DeadlineEvaluator<>(deadlines, service, store, timeoutNanos, failures))
                 .toList();
     }
 

@@ -11,12 +11,19 @@ final class DeadlineShare {
     /** How long deadlines may run in a row, unless a command has just taken longer. */
     static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
+    /** What background work pays for its time. Its writes must also be appended and applied, which its runs leave out. */
+    private static final int BACKGROUND_PRICE = 8;
+
+    private final boolean isBackground;
+
+    private boolean hasSeenCommand;
+
     private long balanceNanos = TURN_NANOS;
 
     /** The time up to which the balance is settled. */
     private long settledNanos;
 
-    /** When the current command began. Valid only if {@link #isInCommand}. */
+    /** When the latest command began. Valid only if {@link #hasSeenCommand}. */
     private long commandStartNanos;
 
     private boolean isInCommand;
@@ -24,7 +31,13 @@ final class DeadlineShare {
     /** The duration of the last command, until the next turn. */
     private long commandNanos;
 
+    /** @param isBackground whether no caller waits for the deadlines, so that they yield to commands */
+    DeadlineShare(boolean isBackground) {
+        this.isBackground = isBackground;
+    }
+
     void commandStarts(long nowNanos) {
+        hasSeenCommand = true;
         isInCommand = true;
         commandStartNanos = nowNanos;
     }
@@ -42,16 +55,21 @@ final class DeadlineShare {
         long limitNanos = Math.max(TURN_NANOS, commandNanos);
         long elapsedNanos = Math.abs(nowNanos - settledNanos); // the clock's origin is arbitrary
         balanceNanos = Math.min(limitNanos, balanceNanos + Math.min(elapsedNanos, Long.MAX_VALUE / 2));
-        if (!areCommandsWaiting) {
+        if (!areCommandsWaiting && !expectsCommands(nowNanos)) {
             balanceNanos = Math.max(balanceNanos, TURN_NANOS);
         }
         settledNanos = nowNanos;
         commandNanos = 0;
     }
 
+    /** Returns whether background work waits for callers whose last commands are still being committed. */
+    boolean expectsCommands(long nowNanos) {
+        return isBackground && hasSeenCommand && nowNanos - commandStartNanos < TURN_NANOS;
+    }
+
     /** Charges the deadlines for the time since the turn began, or since the last call. */
     void charge(long nowNanos) {
-        balanceNanos -= nowNanos - settledNanos;
+        balanceNanos -= (nowNanos - settledNanos) * (expectsCommands(settledNanos) ? BACKGROUND_PRICE : 1);
         settledNanos = nowNanos;
     }
 

@@ -31,6 +31,11 @@ interface Deadlines<W, V> {
         return false;
     }
 
+    /** Returns whether these deadlines have no time of their own, and so yield to commands. */
+    default boolean isBackground() {
+        return false;
+    }
+
     /** Returns whether the handlers since the last call may have changed the next deadline. */
     default boolean takeChange() {
         return true;

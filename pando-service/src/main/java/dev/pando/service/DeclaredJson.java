@@ -7,14 +7,17 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.Member;
 import dev.pando.Queries;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.KeyLookup;
 import dev.pando.service.tools.Reply;
+import dev.pando.service.values.DateTimeSeconds;
 import dev.pando.service.values.DecodedSize;
 import dev.pando.service.values.JsonSchemas;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,13 +70,26 @@ record DeclaredJson(Service service) implements JsonService {
     }
 
     @Override
+    public Map<String, DateTimeSeconds> timesByName() {
+        Map<String, DateTimeSeconds> byName = new HashMap<>();
+        service.declarations()
+                .requests()
+                .forEach(request -> byName.put(request.name(), request.result().times()));
+        service.declarations().errors().forEach(error -> byName.put(error.name(), error.times()));
+        return byName;
+    }
+
+    @Override
     public JsonCalls on(Member member) {
         Machine<Command<?>, Outcome> machine = service.machineOn(member);
-        return new Calls(service, machine, machine.queries(service.queries()));
+        return new Calls(service, member, machine, machine.queries(service.queries()));
     }
 
     private record Calls(
-            Service service, Machine<Command<?>, Outcome> machine, Queries<Query<?>, EncodedOutcome> queries)
+            Service service,
+            Member member,
+            Machine<Command<?>, Outcome> machine,
+            Queries<Query<?>, EncodedOutcome> queries)
             implements JsonCalls {
         @Override
         public CompletableFuture<Reply> submit(String command, byte[] json, @Nullable String key) {
@@ -95,7 +111,8 @@ record DeclaredJson(Service service) implements JsonService {
 
         private Command<?> commandOf(String name, byte[] json, @Nullable String key) {
             RequestType type = service.declarations().request(name, Command.class);
-            return RequestKeying.typedCommand(service, type, json, key);
+            return RequestKeying.typedCommand(
+                    service, type, json, key, member.committedProtocolLevel() < FeatureLevel.EXACT_TREES);
         }
 
         /** Later commands may have changed a result on the heap since it was frozen. */
@@ -123,7 +140,7 @@ record DeclaredJson(Service service) implements JsonService {
 
         private Query<?> queryOf(String name, byte[] json) {
             return (Query<?>)
-                    service.declarations().request(name, Query.class).body().decodeTyped(json);
+                    service.declarations().request(name, Query.class).body().decodeTyped(json, /* isRounded= */ false);
         }
 
         @Override

@@ -75,6 +75,7 @@ final class DeliveryRound implements Runnable {
             synchronized (this) {
                 thread = null;
             }
+            boolean unused = Thread.interrupted(); // a delivery that restores its interrupt must not fail the next one
         }
     }
 

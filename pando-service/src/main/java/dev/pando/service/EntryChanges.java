@@ -17,6 +17,10 @@ final class EntryChanges<K, V> {
     /** The stored value, decoded again because the handler may have changed its own copy. Null until it is needed. */
     private @Nullable V before;
 
+    private final List<OpenIndex<K, V>> withUnknownEntries = new ArrayList<>();
+
+    record Change(OpenIndex<?, ?> index, Row entry) {}
+
     /** @param stored null for a new row */
     EntryChanges(TableWriter transaction, TableCodec<K, V> codec, byte[] key, byte @Nullable [] stored) {
         this.transaction = transaction;
@@ -26,8 +30,8 @@ final class EntryChanges<K, V> {
     }
 
     /** @param value null if the row is removed */
-    List<Row> to(@Nullable V value, List<OpenIndex<K, V>> indexes) {
-        List<Row> changes = new ArrayList<>();
+    List<Change> to(@Nullable V value, List<OpenIndex<K, V>> indexes) {
+        List<Change> changes = new ArrayList<>();
         for (OpenIndex<K, V> index : indexes) {
             if (index.isMaintained() || index.index().isUnique) {
                 add(index, value == null ? null : index.prefixOf(value), changes);
@@ -36,14 +40,18 @@ final class EntryChanges<K, V> {
         return changes;
     }
 
-    private void add(OpenIndex<K, V> index, byte @Nullable [] prefix, List<Row> changes) {
-        byte[] old;
+    /** Returns the indexes in which the stored value's entry is unknown, because that value cannot be decoded or indexed. */
+    List<OpenIndex<K, V>> withUnknownEntries() {
+        return withUnknownEntries;
+    }
+
+    private void add(OpenIndex<K, V> index, byte @Nullable [] prefix, List<Change> changes) {
+        byte[] old = null;
         try {
             old = prefixBefore(index);
-        } catch (RuntimeException e) { // such a row must stay removable, and only a rebuild finds its entry
+        } catch (RuntimeException e) { // such a row must stay removable
             transaction.requireUsable();
-            changes.add(new Row(index.stateKey(), IndexState.OUTDATED.encode()));
-            return;
+            withUnknownEntries.add(index);
         }
         if (Arrays.equals(old, prefix)) {
             return;
@@ -51,11 +59,11 @@ final class EntryChanges<K, V> {
         if (prefix != null && index.index().isUnique) {
             requireUnique(index, prefix);
         }
-        if (old != null && index.isMaintained()) {
-            changes.add(new Row(index.entryOf(old, key), Row.DELETED));
+        if (old != null) {
+            changes.add(new Change(index, new Row(index.entryOf(old, key), Row.DELETED)));
         }
-        if (prefix != null && index.isMaintained()) {
-            changes.add(new Row(index.entryOf(prefix, key), OpenIndex.ENTRY_VALUE));
+        if (prefix != null) {
+            changes.add(new Change(index, new Row(index.entryOf(prefix, key), OpenIndex.ENTRY_VALUE)));
         }
     }
 
@@ -70,7 +78,7 @@ final class EntryChanges<K, V> {
 
     /** While a large table's index is incomplete, a duplicate can get past this check. It then stops the build. */
     private void requireUnique(OpenIndex<K, V> index, byte[] prefix) {
-        Rows entries = index.isComplete() ? transaction.rows() : transaction.computedEntries(index, codec);
+        Rows entries = index.isComplete() ? transaction.rows() : transaction.entriesForUniqueness(index, codec);
         if (entries == null && index.isMaintained()) {
             entries = transaction.rows();
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.RaftException;
 import dev.pando.service.tools.ExactJson;
+import dev.pando.service.values.DateTimeSeconds;
 import dev.pando.service.values.JsonSchemas;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.Property;
@@ -22,6 +23,8 @@ final class ErrorType implements Declarations.Declared {
     private final String name;
     private final Class<? extends RuntimeException> type;
     private final Map<String, Part> parts = new LinkedHashMap<>();
+
+    private final DateTimeSeconds times = new DateTimeSeconds(this::schema);
 
     /** Creates an instance of the class from a message. */
     private final Constructor<?> constructor;
@@ -90,6 +93,10 @@ final class ErrorType implements Declarations.Declared {
         ObjectNode properties = schema.putObject("properties");
         parts.forEach((field, part) -> properties.set(field, schemas.ofField(part.json())));
         return schema;
+    }
+
+    DateTimeSeconds times() {
+        return times;
     }
 
     /** Copies the fields, because they may refer to the state. */

@@ -42,6 +42,11 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
     }
 
     @Override
+    public boolean isBackground() {
+        return true;
+    }
+
+    @Override
     public String noun() {
         return "The build of an index";
     }

@@ -3,6 +3,7 @@ package dev.pando.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.StateMachine;
+import dev.pando.Status.Failure;
 import dev.pando.service.agenda.AgendaScope;
 import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.store.EffectStore;
@@ -20,8 +21,9 @@ final class LeaderAgenda<W, V> {
     LeaderAgenda(Handlers<W, V> handlers, EffectStore<W, V> store, long timeoutNanos) {
         this.handlers = handlers;
         this.schedules = new Schedules<>(handlers, store);
+        OngoingFailures failures = new OngoingFailures(Failure.Kind.OUTBOX);
         this.pumps = handlers.outboxes().stream()
-                .map(route -> new OutboxPump<>(route, handlers.service(), store, timeoutNanos))
+                .map(route -> new OutboxPump<>(route, handlers.service(), store, timeoutNanos, failures))
                 .toList();
     }
 

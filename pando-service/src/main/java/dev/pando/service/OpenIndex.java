@@ -88,8 +88,12 @@ record OpenIndex<K, V>(
         return both;
     }
 
-    /** Computes all entries from the table's rows. Returns null if it has too many. */
-    @Nullable Tree compute(Rows rows, TableCodec<K, V> codec, Runnable limits) {
+    /**
+     * Computes all entries from the table's rows. Returns null if it has too many.
+     *
+     * @param skipsFaulty whether to leave out a row that cannot be decoded or indexed, instead of failing
+     */
+    @Nullable Tree compute(Rows rows, TableCodec<K, V> codec, Runnable limits, boolean skipsFaulty) {
         byte[] start = codec.keys().start();
         List<Row> all = new ArrayList<>();
         for (Iterator<Row> found = rows.scan(start, KeyCodec.endOf(start), /* isDescending= */ false);
@@ -103,9 +107,15 @@ record OpenIndex<K, V>(
         Tree entries = Tree.EMPTY;
         for (Row row : all) {
             limits.run();
-            byte[] prefix = prefixOf(codec.decode(row.key(), Objects.requireNonNull(rows.get(row.key())))
-                    .value());
-            entries = prefix == null ? entries : entries.put(entryOf(prefix, row.key()), ENTRY_VALUE);
+            byte[] stored = Objects.requireNonNull(rows.get(row.key()));
+            try {
+                byte[] prefix = prefixOf(codec.decode(row.key(), stored).value());
+                entries = prefix == null ? entries : entries.put(entryOf(prefix, row.key()), ENTRY_VALUE);
+            } catch (RuntimeException e) {
+                if (!skipsFaulty) {
+                    throw e;
+                }
+            }
         }
         return entries;
     }

@@ -1,7 +1,6 @@
 package dev.pando.service;
 
 import dev.pando.StateMachine;
-import dev.pando.Status.Failure;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
@@ -22,7 +21,7 @@ final class OutboxPump<W, V> {
     private static final int BYTES_PER_REMOVAL = 400;
 
     /** New messages wait for at most this many retries. */
-    private static final int RETRIES_BESIDE_NEW = 8;
+    private static final int RETRIES_PER_ROUND = 8;
 
     /** No thread can start a batch, so the leader polls a round. The interval doubles while the round makes no progress. */
     private static final long MIN_POLL_MS = 5;
@@ -37,6 +36,7 @@ final class OutboxPump<W, V> {
     private final Service service;
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
+    private final OngoingFailures failures;
 
     /** The numbers of the delivered messages that the store still has. */
     private final List<Long> delivered = new ArrayList<>();
@@ -56,9 +56,14 @@ final class OutboxPump<W, V> {
     private long passAtMs = NEVER;
 
     private long backoffMs;
-    private boolean hasReported;
 
-    OutboxPump(OutboxRoute<?> route, Service service, EffectStore<W, V> store, long timeoutNanos) {
+    OutboxPump(
+            OutboxRoute<?> route,
+            Service service,
+            EffectStore<W, V> store,
+            long timeoutNanos,
+            OngoingFailures failures) {
+        this.failures = failures;
         this.route = route;
         this.name = route.outbox().name;
         this.service = service;
@@ -133,11 +138,10 @@ final class OutboxPump<W, V> {
     }
 
     private void failed(TransactionBatch batch, Throwable cause) {
-        hasReported = true;
         String summary =
                 "A delivery from " + route.outbox() + " of " + service + " failed. Later messages continue, and the"
                         + " leader retries it. Correct the receiver or the delivery's code.";
-        batch.leader.reportFailure(Failure.Kind.OUTBOX, summary, cause);
+        failures.report(this, batch, summary, cause);
     }
 
     private void removeDelivered(TransactionBatch batch) throws Exception {
@@ -160,9 +164,8 @@ final class OutboxPump<W, V> {
         int limit = Math.max(2, Math.min(MAX_ROUND_MESSAGES, run.maxChangeBytes() / BYTES_PER_REMOVAL - 1));
         List<StoredAgenda.Waiting> messages =
                 store.inspect(run, state -> choose(new StoredAgenda(store.agendaOf(state)), limit / 2, nowMs));
-        if (hasReported && passAtMs == NEVER) {
-            hasReported = false;
-            batch.leader.clearFailure(Failure.Kind.OUTBOX);
+        if (failures.includes(this) && passAtMs == NEVER) {
+            failures.clear(this, batch);
         }
         if (!messages.isEmpty()) {
             DeliveryRound started = new DeliveryRound(route, messages, batch.leader::nanoTime);
@@ -187,8 +190,7 @@ final class OutboxPump<W, V> {
         }
         List<StoredAgenda.Waiting> retries = nowMs < passAtMs
                 ? List.of()
-                : agenda.waiting(
-                        name, passNumber, attemptedNumber, mayHaveNew ? Math.min(limit, RETRIES_BESIDE_NEW) : limit);
+                : agenda.waiting(name, passNumber, attemptedNumber, Math.min(limit, RETRIES_PER_ROUND));
         if (passAtMs == NEVER || (nowMs >= passAtMs && retries.isEmpty())) {
             backoffMs = Math.min(MAX_BACKOFF_MS, Math.max(FIRST_BACKOFF_MS, 2 * backoffMs));
             passNumber = 0;
@@ -201,9 +203,9 @@ final class OutboxPump<W, V> {
     /** Returns when the next batch is due for this outbox. */
     long nextBatchMs(TransactionBatch batch) {
         long nowMs = batch.leader.basis().timeMs();
-        if (round != null || !delivered.isEmpty() || (hasReported && passAtMs == NEVER)) {
+        if (round != null || !delivered.isEmpty() || (failures.includes(this) && passAtMs == NEVER)) {
             return nowMs + pollMs;
         }
-        return mayHaveNew ? nowMs + (hasReported ? MIN_POLL_MS : 0) : passAtMs;
+        return mayHaveNew ? nowMs + (failures.includes(this) ? MIN_POLL_MS : 0) : passAtMs;
     }
 }

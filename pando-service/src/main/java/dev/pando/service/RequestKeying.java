@@ -17,8 +17,9 @@ record RequestKeying(UUID id, @Nullable String request) {
     }
 
     /** Decodes a command that a person has typed, and attaches the key if there is one. */
-    static Command<?> typedCommand(Service service, RequestType type, byte[] json, @Nullable String key) {
-        Command<?> command = (Command<?>) type.body().decodeTyped(json);
+    static Command<?> typedCommand(
+            Service service, RequestType type, byte[] json, @Nullable String key, boolean isRounded) {
+        Command<?> command = (Command<?>) type.body().decodeTyped(json, isRounded);
         return key == null ? command : of(key).apply(service, type, command);
     }
 

@@ -3,7 +3,6 @@ package dev.pando.service;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;
@@ -91,7 +90,7 @@ record RequestType(
 
     /** Decodes the rest of a buffer as a request of this type, as all members do at a protocol level. */
     Object decode(ByteBuffer bytes, int protocolLevel) {
-        Object request = body.decode(Frame.readJson(bytes), protocolLevel >= FeatureLevel.SERVICE_OUTCOMES);
+        Object request = body.decode(Frame.readJson(bytes), protocolLevel);
         if (request == null) {
             throw Frame.malformed();
         }

@@ -3,6 +3,7 @@ package dev.pando.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.CommandContext;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.service.agenda.AgendaScope;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.store.EffectStore;
@@ -107,12 +108,12 @@ final class Schedules<W, V> implements Deadlines<W, V> {
                 RequestType type = service.declarations().request(stored.name(), Command.class);
                 run(
                         (Command<?>) Objects.requireNonNull(
-                                type.body().decode(stored.json().getBytes(UTF_8), /* isExact= */ true)),
+                                type.body().decode(stored.json().getBytes(UTF_8), ProtocolLevel.HIGHEST)),
                         state,
                         context);
             }
         } catch (Exception e) {
-            throw new IllegalStateException("The command '" + id.replace(JOB, "") + "' threw " + e, e);
+            throw new IllegalStateException("The command with the id '" + id.replace(JOB, "") + "' threw " + e, e);
         }
     }
 

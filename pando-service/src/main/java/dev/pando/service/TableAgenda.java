@@ -28,6 +28,11 @@ record TableAgenda(TableReader transaction) implements AgendaRows {
     }
 
     @Override
+    public void putEvenIfFull(String key, String json) {
+        ((TableWriter) transaction).writeBeyondBudget(KEYS.encode(key), json.getBytes(UTF_8));
+    }
+
+    @Override
     public void remove(String key) {
         ((TableWriter) transaction).writeOwn(KEYS.encode(key), Row.DELETED);
     }

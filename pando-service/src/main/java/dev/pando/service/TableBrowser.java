@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.tables.KeyCodec;
@@ -9,6 +10,7 @@ import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.StoredKey;
 import dev.pando.service.tools.ExactJson;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Iterator;
@@ -21,6 +23,9 @@ import java.util.TreeSet;
  * visits no row that it does not return, and so needs no timeout. Thread-safe.
  */
 record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {
+    /** A deeper value is listed as text, because a page adds levels to it, and parsers limit those. */
+    private static final int MAX_DEPTH = 100;
+
     RowPage browse(Browse request, Rows rows) {
         return switch (request.kind()) {
             case TABLES -> names(request.limit());
@@ -48,26 +53,41 @@ record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {
                     + String.join(", ", new TreeSet<>(codecs.keySet())) + ".");
         }
         byte[] prefix = codec.keys().encodeTypedPrefix(request.prefix());
-        Iterator<Row> found = rows.scan(firstKey(request, prefix), KeyCodec.endOf(prefix), /* isDescending= */ false);
+        byte[] position = positionOf(request, prefix);
+        Iterator<Row> found = request.isBackward()
+                ? rows.scan(prefix, position, /* isDescending= */ true)
+                : rows.scan(position, KeyCodec.endOf(prefix), /* isDescending= */ false);
         RowPage page = new RowPage(List.of("key", "value"), request.limit());
-        while (found.hasNext()) {
+        List<byte[]> keys = new ArrayList<>();
+        while (found.hasNext() && !page.isFull()) {
             Row row = found.next();
-            if (page.isFull()) {
-                page.next(Base64.getUrlEncoder().withoutPadding().encodeToString(row.key()));
-                break;
-            }
             add(row, page);
+            keys.add(row.key());
+        }
+        if (!keys.isEmpty()) {
+            page.link(
+                    request,
+                    positionAt(keys.get(0), /* isAbove= */ request.isBackward()),
+                    positionAt(keys.get(keys.size() - 1), /* isAbove= */ !request.isBackward()),
+                    found.hasNext());
         }
         return page;
     }
 
-    private static byte[] firstKey(Browse request, byte[] prefix) {
-        if (request.after().isEmpty()) {
+    /** A position is the lowest key that lies after it. */
+    private static String positionAt(byte[] key, boolean isAbove) {
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(Arrays.copyOf(key, key.length + (isAbove ? 1 : 0)));
+    }
+
+    private static byte[] positionOf(Browse request, byte[] prefix) {
+        if (request.position().isEmpty()) {
             return prefix;
         }
         byte[] key;
         try {
-            key = Base64.getUrlDecoder().decode(request.after());
+            key = Base64.getUrlDecoder().decode(request.position());
         } catch (IllegalArgumentException e) {
             throw request.invalidPosition();
         }
@@ -77,11 +97,22 @@ record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {
         return key;
     }
 
+    private static boolean isDeep(JsonNode value) {
+        List<JsonNode> level = List.of(value);
+        for (int depth = 0; depth < MAX_DEPTH && !level.isEmpty(); depth++) {
+            List<JsonNode> below = new ArrayList<>();
+            level.forEach(node -> node.forEach(below::add));
+            level = below;
+        }
+        return !level.isEmpty();
+    }
+
     private static void add(Row row, RowPage page) {
         page.beginRow();
         page.addCell(ExactJson.treeOf(StoredKey.decode(row.key()).value()));
-        if (row.value().length <= RowPage.MAX_CELL_LENGTH) {
-            page.addCell(ExactJson.parse(row.value()));
+        JsonNode value = row.value().length <= RowPage.MAX_CELL_LENGTH ? ExactJson.parse(row.value()) : null;
+        if (value != null && !isDeep(value)) {
+            page.addCell(value);
         } else {
             page.addCell(new String(row.value(), UTF_8));
         }

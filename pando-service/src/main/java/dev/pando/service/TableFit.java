@@ -6,6 +6,8 @@ import dev.pando.service.tables.KeyShape;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.StoredKey;
+import dev.pando.service.tools.ExactJson;
+import dev.pando.service.values.LostParts;
 import dev.pando.service.values.RowJson;
 import dev.pando.service.values.RowShape;
 import dev.pando.service.values.ShapeChanges;
@@ -184,7 +186,14 @@ final class TableFit<K, V> {
                     + " or first remove such rows with the previous release.";
         }
         try {
-            return declared.values().decode(row.value()).unknownFields().stream()
+            RowJson.Decoded<V> decoded = declared.values().decode(row.value());
+            String lost = lostPartOf(row, decoded.value(), found);
+            if (lost != null) {
+                return subject + " would lose data in "
+                        + declared.table().valueType().getSimpleName() + lost
+                        + ". Restore that field's type, or add a field with a new name.";
+            }
+            return decoded.unknownFields().stream()
                     .map(RowJson.Field::name)
                     .filter(found.droppedAliases()::contains)
                     .findFirst()
@@ -196,9 +205,17 @@ final class TableFit<K, V> {
                     found.suspectPaths().stream().anyMatch(path -> e.path().endsWith(path));
             return isNew
                     ? subject + " does not fit. " + e.getMessage()
-                            + " Give a renamed constant or case its old name in an annotation."
+                            + " Give a renamed constant or case its old name in @JsonProperty or @JsonTypeName."
                     : null;
         }
+    }
+
+    private @Nullable String lostPartOf(Row row, V value, ShapeChanges found) {
+        if (found.retypedPaths().isEmpty()) {
+            return null;
+        }
+        byte[] rewritten = declared.values().encodeKnown(value);
+        return new LostParts(found.retypedPaths()).find(ExactJson.parse(row.value()), ExactJson.parse(rewritten));
     }
 
     /** Returns the row with which a leader records this release's shape; null if there is nothing to record. */

@@ -116,12 +116,13 @@ class TableReader implements ReadTransaction {
     }
 
     /** Scans a range of an index's entries. It never reads those of an incomplete index. */
-    final <K, V> Iterator<Row> scanEntries(Index<K, V> index, byte[] lowest, byte[] end, boolean isDescending) {
+    final <K, V> Iterator<Row> scanEntries(
+            Index<K, V> index, byte[] lowest, byte[] end, boolean isDescending, boolean skipsFaulty) {
         OpenIndex<K, V> current = indexes().find(index);
         if (current.isComplete()) {
             return scanRows(lowest, end, isDescending);
         }
-        Tree computed = computedEntries(current, open(index.table));
+        Tree computed = computedEntries(current, open(index.table), skipsFaulty);
         if (computed == null) {
             throw new CommandRejectedException(
                     "The " + index + " is not complete yet. Retry once the leader has the release"
@@ -131,8 +132,8 @@ class TableReader implements ReadTransaction {
     }
 
     /** See {@link OpenIndex#compute}. */
-    final <K, V> @Nullable Tree computedEntries(OpenIndex<K, V> index, TableCodec<K, V> codec) {
-        return index.isOfLargeTable() ? null : index.compute(rows(), codec, limits);
+    final <K, V> @Nullable Tree computedEntries(OpenIndex<K, V> index, TableCodec<K, V> codec, boolean skipsFaulty) {
+        return index.isOfLargeTable() ? null : index.compute(rows(), codec, limits, skipsFaulty);
     }
 
     @Override

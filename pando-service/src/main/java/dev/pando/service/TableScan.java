@@ -196,6 +196,10 @@ final class TableScan<K, V> implements Scan<K, V> {
         if (size < 1) {
             throw new CommandRejectedException("The size of a page must be positive, but was " + size + ".");
         }
+        if (maxRows != Long.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "A scan with a limit has no pages, because each page would start that limit again.");
+        }
         byte[] start = index == null ? keyCodec().start() : index.keys().start();
         TableScan<K, V> rest = token.filter(text -> !text.isEmpty())
                 .map(text -> following(PageTokens.decode(text, start)))
@@ -277,7 +281,8 @@ final class TableScan<K, V> implements Scan<K, V> {
         }
         return index == null
                 ? transaction.scanRows(range.lowest, range.end, isDescending)
-                : transaction.scanEntries(index.index(), range.lowest, range.end, isDescending);
+                : transaction.scanEntries(
+                        index.index(), range.lowest, range.end, isDescending, /* skipsFaulty= */ filter != null);
     }
 
     /** @param decoder receives a row's place in the scan's order, and the row */

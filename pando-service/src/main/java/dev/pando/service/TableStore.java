@@ -134,7 +134,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
         List<Row> changes = finished.changes();
         byte[] encoded = Changes.encode(changes);
         attempt.checkLimits(encoded.length);
-        if (finished.growthBytes() > 0) {
+        if (finished.needsRoom()) {
             applied.checkGrowth(growthBytes + finished.growthBytes());
         }
         addEvaluated(changes);

@@ -2,18 +2,24 @@ package dev.pando.service;
 
 import dev.pando.service.store.Attempt;
 import dev.pando.service.tables.EmptyRanges;
+import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.Tree;
 import dev.pando.service.values.RowJson;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +33,16 @@ final class TableWriter extends TableReader implements Transaction {
     /** The last change of each key. */
     private Tree changes = Tree.EMPTY;
 
+    /** The entries that stand in for incomplete unique indexes, by name. They follow this transaction's writes. */
+    private final Map<String, Tree> computedEntries = new HashMap<>();
+
     /** Null unless this transaction has changed the state of an index. */
     private @Nullable Indexes changedIndexes;
 
     /** How much larger the changes make the tables; negative if they shrink. */
     private long growthBytes;
+
+    private long unbudgetedBytes;
 
     /** The codec that has read the last row without unknown fields, and that row's value; null before the first. */
     private @Nullable TableCodec<?, ?> lastCodec;
@@ -90,18 +101,73 @@ final class TableWriter extends TableReader implements Transaction {
         byte[] encoded =
                 stored == null || isFullyKnown(codec, stored) ? written : codec.overwrite(key, stored, written);
         if (!Arrays.equals(encoded, stored)) {
-            change(codec, key, stored, encoded, value);
+            change(codec, key, stored, encoded, value, null);
         }
     }
 
-    /** Changes a row together with its entries. If an index function throws or a key is taken, nothing changes. */
+    /**
+     * Changes a row together with its entries. If an index function throws or a key is taken, nothing changes.
+     *
+     * @param postponed collects the keys of rows with unknown entries, by index; null to search for those entries now
+     */
     private <K, V> void change(
-            TableCodec<K, V> codec, byte[] key, byte @Nullable [] stored, byte[] encoded, @Nullable V value) {
+            TableCodec<K, V> codec,
+            byte[] key,
+            byte @Nullable [] stored,
+            byte[] encoded,
+            @Nullable V value,
+            @Nullable Map<String, Set<ByteBuffer>> postponed) {
         List<OpenIndex<K, V>> ofTable = indexes().of(codec.table());
-        List<Row> entries =
-                ofTable.isEmpty() ? List.of() : new EntryChanges<>(this, codec, key, stored).to(value, ofTable);
+        if (ofTable.isEmpty()) {
+            change(key, stored, encoded);
+            return;
+        }
+
+        EntryChanges<K, V> ofRow = new EntryChanges<>(this, codec, key, stored);
+        List<EntryChanges.Change> entries =
+                ofRow.to(value == null ? null : codec.values().asStored(value, encoded), ofTable);
+        for (OpenIndex<K, V> index : ofRow.withUnknownEntries()) {
+            if (postponed == null) {
+                removeEntries(index, Set.of(ByteBuffer.wrap(key)));
+            } else {
+                postponed
+                        .computeIfAbsent(index.index().storedName, first -> new HashSet<>())
+                        .add(ByteBuffer.wrap(key));
+            }
+        }
         change(key, stored, encoded);
-        entries.forEach(entry -> writeOwn(entry.key(), entry.value()));
+        entries.forEach(this::writeEntry);
+    }
+
+    private void writeEntry(EntryChanges.Change change) {
+        Row entry = change.entry();
+        if (change.index().isMaintained()) {
+            writeOwn(entry.key(), entry.value());
+        }
+        computedEntries.computeIfPresent(
+                change.index().index().storedName, (name, tree) -> tree.put(entry.key(), entry.value()));
+    }
+
+    /** Searches a whole index for the entries of some rows, and removes them. */
+    private void removeEntries(OpenIndex<?, ?> index, Set<ByteBuffer> rowKeys) {
+        if (rowKeys.isEmpty() || !index.isMaintained()) {
+            return;
+        }
+        byte[] start = index.keys().start();
+        for (Iterator<Row> entries = scanRows(start, KeyCodec.endOf(start), /* isDescending= */ false);
+                entries.hasNext(); ) {
+            byte[] entry = entries.next().key();
+            if (rowKeys.contains(ByteBuffer.wrap(index.rowKeyOf(entry)))) {
+                writeOwn(entry, Row.DELETED);
+            }
+        }
+    }
+
+    /** Returns the entries of an incomplete index, without the rows that it cannot index; null if the table is large. */
+    <K, V> @Nullable Rows entriesForUniqueness(OpenIndex<K, V> index, TableCodec<K, V> codec) {
+        Tree entries = computedEntries.computeIfAbsent(
+                index.index().storedName, name -> computedEntries(index, codec, /* skipsFaulty= */ true));
+        return entries == null ? null : new Overlay(Tree.EMPTY, entries);
     }
 
     /** Writes or deletes a row that belongs to no table of the application's. */
@@ -114,6 +180,18 @@ final class TableWriter extends TableReader implements Transaction {
         if (IndexState.TABLE.includes(key)) {
             changedIndexes = indexes().in(rows());
         }
+    }
+
+    /** Like {@link #writeOwn}, for a row of which there are few, and which must fit even in full tables. */
+    void writeBeyondBudget(byte[] key, byte[] value) {
+        long before = growthBytes;
+        writeOwn(key, value);
+        unbudgetedBytes += growthBytes - before;
+    }
+
+    /** Returns whether the changes need room in the tables' budget. */
+    boolean needsRoom() {
+        return growthBytes > unbudgetedBytes;
     }
 
     @Override
@@ -175,7 +253,7 @@ final class TableWriter extends TableReader implements Transaction {
         if (stored == null) {
             return false;
         }
-        change(codec, encodedKey, stored, Row.DELETED, null);
+        change(codec, encodedKey, stored, Row.DELETED, null, null);
         return true;
     }
 
@@ -184,11 +262,15 @@ final class TableWriter extends TableReader implements Transaction {
         if (!(scan instanceof TableScan<?, ?> own && own.isOf(this))) {
             throw new IllegalArgumentException("The scan does not come from this transaction.");
         }
+        Map<String, Set<ByteBuffer>> unknown = new HashMap<>();
         long count = 0;
         for (Iterator<Row> rows = own.encodedRows(); rows.hasNext(); count++) {
             Row row = rows.next();
-            change(own.codec(), row.key(), row.value(), Row.DELETED, null);
+            change(own.codec(), row.key(), row.value(), Row.DELETED, null, unknown);
         }
+        indexes()
+                .of(own.codec().table())
+                .forEach(index -> removeEntries(index, unknown.getOrDefault(index.index().storedName, Set.of())));
         return count;
     }
 

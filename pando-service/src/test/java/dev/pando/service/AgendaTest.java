@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
 import java.io.IOException;
@@ -228,5 +229,102 @@ final class AgendaTest {
                 .singleElement()
                 .asString()
                 .contains("Handlers.onOutbox()");
+    }
+
+    record Bill(long cents) {}
+
+    record RenamedBill(long amount) {}
+
+    record AnnotatedBill(@JsonProperty("cents") long amount) {}
+
+    private <M> void startWithBills(Class<M> type, M sent, Outbox.Delivery<M> delivery) {
+        Outbox<M> bills = Outbox.of("bills", type);
+        start(SERVICE.transactional(TABLES)
+                .onVoidCommand(Send.class, (tx, send) -> tx.send(bills, sent))
+                .onOutbox(bills, delivery));
+    }
+
+    @Test
+    void messageWithARenamedFieldWaitsForItsAnnotation() {
+        startWithBills(Bill.class, new Bill(500), (id, bill) -> {
+            throw new IOException("It is down.");
+        });
+        office.batch(new Send("", false));
+
+        startWithBills(RenamedBill.class, new RenamedBill(0), (id, bill) -> attempts.add("unannotated " + bill.amount));
+        office.pass(Duration.ofSeconds(5));
+        assertThat(leader.failures).containsExactly(Failure.Kind.OUTBOX);
+        startWithBills(
+                AnnotatedBill.class, new AnnotatedBill(0), (id, bill) -> attempts.add("annotated " + bill.amount));
+        office.pass(Duration.ofSeconds(5));
+
+        assertThat(attempts).containsExactly("annotated 500");
+    }
+
+    @Test
+    void deliveryThatRestoresItsInterruptFailsNoOther() {
+        startWithBills(Bill.class, new Bill(1), (id, bill) -> {
+            attempts.add("interrupted: " + Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt();
+        });
+
+        office.batch(new Send("", false), new Send("", false));
+        office.pass(Duration.ofSeconds(1));
+
+        assertThat(attempts).containsExactly("interrupted: false", "interrupted: false");
+    }
+
+    @Test
+    void outboxThatRecoversLeavesAnothersFailureInTheStatus() {
+        Outbox<String> other = Outbox.of("other", String.class);
+        start(SERVICE.transactional(TABLES)
+                .onVoidCommand(Send.class, (tx, send) -> tx.send(send.fails ? MAILS : other, send.text))
+                .onOutbox(MAILS, (id, text) -> check(text))
+                .onOutbox(other, (id, text) -> check(text)));
+        failing.addAll(List.of("always", "once"));
+        office.batch(new Send("always", true));
+        office.pass(Duration.ofSeconds(40));
+        office.batch(new Send("once", false));
+        office.pass(Duration.ofMillis(500));
+
+        failing.remove("once");
+        office.pass(Duration.ofSeconds(3));
+
+        assertThat(leader.failures).containsExactly(Failure.Kind.OUTBOX);
+    }
+
+    @Test
+    void retryRunsBesideAJobThatIsAlwaysDue() throws Exception {
+        start(SERVICE.transactional(TABLES)
+                .onVoidCommand(Later.class, (tx, later) -> tx.schedule(later.id, Instant.EPOCH, new Note(later.text)))
+                .onVoidCommand(Note.class, (tx, note) -> {
+                    attempts.add(note.text);
+                    check(note.text);
+                })
+                .onVoidCommand(Cancel.class, (tx, slow) -> {
+                    leader.dateMs += 200;
+                    leader.timeMs += 200;
+                })
+                .every("slow", Duration.ofMillis(100), new Cancel("")));
+        failing.add("a");
+        office.batch(new Later("a", 0, "a"));
+
+        office.pass(Duration.ofSeconds(5));
+
+        assertThat(attempts).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void newJobRunsOnFullTables() throws Exception {
+        tables.run(tx -> tx.put(NOTES, 1L, "x".repeat(2_000)));
+        Tables full = Tables.onHeap(NOTES).maxBytes(1_000);
+        tables.restart(full);
+        start(SERVICE.transactional(full)
+                .onVoidCommand(Cancel.class, (tx, cleanup) -> tx.remove(NOTES, 1L))
+                .every("cleanup", Duration.ofSeconds(1), new Cancel("")));
+
+        office.pass(Duration.ofSeconds(3));
+
+        assertThat(notes()).isEmpty();
     }
 }

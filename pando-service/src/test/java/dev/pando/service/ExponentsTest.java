@@ -73,7 +73,7 @@ final class ExponentsTest {
 
     private static void assertRejected(String request, String field) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ANY.decodeTyped(json(request)))
+                .isThrownBy(() -> ANY.decodeTyped(json(request), false))
                 .withMessage("The field '" + field + "' has an exponent outside -10000 to 10000.");
     }
 
@@ -86,11 +86,11 @@ final class ExponentsTest {
     @ParameterizedTest
     @ValueSource(strings = {"1e308", "1e-400", "1e5000", "1e10000", "1e-10000", "1e0000001"})
     void largeExponentsAndTextThatLooksLikeOneAreAccepted(String large) {
-        Any request =
-                (Any) ANY.decodeTyped(json("{'decimal':" + large + ",'text':'1e99999999','object':'1e99999999'}"));
+        Any request = (Any)
+                ANY.decodeTyped(json("{'decimal':" + large + ",'text':'1e99999999','object':'1e99999999'}"), false);
 
         assertThat(request.decimal()).isEqualTo(new BigDecimal(large));
-        assertThat(ANY.decode(ANY.encode(request), true)).isEqualTo(request);
+        assertThat(ANY.decode(ANY.encode(request), 6)).isEqualTo(request);
     }
 
     @Test
@@ -98,7 +98,7 @@ final class ExponentsTest {
         RequestJson rounded = new RequestJson(Rounded.class, JsonType.newMapper());
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> rounded.decodeTyped(json("{'amount':'1e99999999'}")))
+                .isThrownBy(() -> rounded.decodeTyped(json("{'amount':'1e99999999'}"), false))
                 .withMessageContaining("exponent");
     }
 

@@ -3,17 +3,22 @@ package dev.pando.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.pando.StateMachine;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.testsupport.Sweep;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Date;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -252,5 +257,71 @@ final class IndexesTest {
         assertThat(second).isEqualTo(new Page<>(isDescending ? List.of(2L, 1L) : List.of(3L, 4L), Optional.empty()));
         assertThatThrownBy(() -> tables.read(tx -> tx.scan(BOOKINGS).page(first.next(), 2)))
                 .hasMessageContaining("token is invalid");
+    }
+
+    @Test
+    void rowThatCannotBeIndexedBlocksNoOtherAndItsCorrectionIsChecked() throws Exception {
+        start(true, List.of());
+        hotel.batch(put(1, "a", 1, null), put(2, "b", 1, "taken"));
+        Index<Long, Booking> strict = BOOKINGS.index("strict", String.class, b -> b.code.orElseThrow())
+                .unique();
+        start(true, List.of(strict));
+
+        assertThat(hotel.batch(put(3, "c", 1, "free"))).isEmpty();
+        assertThat(hotel.batch(put(1, "a", 1, "taken")))
+                .singleElement()
+                .asString()
+                .contains("cannot both have taken");
+        assertThat(hotel.batch(act(tx -> {
+                    tx.put(BOOKINGS, 4L, new Booking("d", 1, Optional.of("twice")));
+                    tx.put(BOOKINGS, 5L, new Booking("e", 1, Optional.of("twice")));
+                })))
+                .hasSize(1);
+        assertThat(keys(tx -> tx.scan(strict).readable())).containsExactly(3L, 2L);
+    }
+
+    @Test
+    void removingARowThatCannotBeIndexedKeepsTheIndexComplete() throws Exception {
+        Set<String> faulty = new HashSet<>();
+        Index<Long, Booking> index =
+                BOOKINGS.index("fragile", String.class, b -> faulty.contains(b.guest) ? b.code.orElseThrow() : b.guest);
+        start(true, List.of(index));
+        hotel.batch(put(1, "a", 1, null), put(2, "b", 1, null), put(3, "c", 1, null));
+        hotel.pass(Duration.ofMinutes(1));
+        faulty.addAll(List.of("a", "b"));
+
+        tables.run(tx -> {
+            tx.remove(BOOKINGS, 1L);
+            tx.removeAll(tx.scan(BOOKINGS).through(2L));
+        });
+
+        assertThat(storedEntries("fragile")).isOne();
+        assertThat(keys(tx -> tx.scan(index))).containsExactly(3L);
+    }
+
+    record Visit(
+            @JsonFormat(pattern = "yyyy-MM-dd HH:mm:ss") Date time) {}
+
+    @Test
+    void indexFollowsTheStoredFormOfAField() throws Exception {
+        Table<Long, Visit> visits = Table.of("visits", Long.class, Visit.class);
+        Index<Long, Visit> byTime = visits.index(
+                "by-time", Long.class, visit -> visit.time.toInstant().toEpochMilli());
+        Tables declared = Tables.onHeap(visits).indexes(byTime);
+        tables = new OpenTables(dir, declared);
+        new DrivenService(SERVICE.transactional(declared), tables, leader).pass(Duration.ofMinutes(1));
+
+        tables.run(tx -> tx.put(visits, 1L, new Visit(Date.from(Instant.ofEpochMilli(1_500)))));
+        tables.run(tx -> tx.put(visits, 1L, new Visit(Date.from(Instant.ofEpochMilli(2_500)))));
+
+        assertThat(tables.<List<Long>>read(tx -> tx.scan(byTime).keys())).containsExactly(1L);
+    }
+
+    @Test
+    void scanWithALimitHasNoPages() throws Exception {
+        start(true, List.of());
+
+        assertThatThrownBy(() -> tables.read(tx -> tx.scan(BOOKINGS).limit(12).page(Optional.empty(), 5)))
+                .hasMessageContaining("has no pages");
     }
 }

@@ -221,7 +221,7 @@ final class MappersTest {
     @Test
     void sortedCollectionInTheLogAlwaysDecodes() {
         byte[] json = "{\"names\":[\"c\",\"b\",\"a\"]}".getBytes(UTF_8);
-        assertThat(new RequestJson(Rank.class, new ObjectMapper()).decode(json, true))
+        assertThat(new RequestJson(Rank.class, new ObjectMapper()).decode(json, 6))
                 .isEqualTo(new Rank(new TreeSet<>(NAMES)));
     }
 

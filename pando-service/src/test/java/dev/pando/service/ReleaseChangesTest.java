@@ -60,6 +60,12 @@ final class ReleaseChangesTest {
 
     record WritesNew(@JsonAlias("name") String title, int count) {}
 
+    record Listed(List<String> tags, Map<String, Integer> counts) {}
+
+    record Distinct(Set<String> tags, Map<String, Integer> counts) {}
+
+    record Numbered(List<String> tags, Map<Integer, Integer> counts) {}
+
     record Timed(String name, Instant count) {}
 
     enum Status {
@@ -172,8 +178,11 @@ final class ReleaseChangesTest {
 
     /** These rows change no stored form. {@link TransactionalClusterTest} has the commands that only one release knows,
      * and {@link IndexesTest} the indexes. */
-    private static final Set<String> OF_REQUESTS =
-            Set.of("Add a command or a query", "Add a field to a command", "Add or remove an index");
+    private static final Set<String> OF_REQUESTS = Set.of(
+            "Change a scheduled command or an outbox's message",
+            "Add a command or a query",
+            "Add a field to a command",
+            "Add or remove an index");
 
     static Stream<String> rowsOfTheGuide() throws IOException {
         return Files.readAllLines(Path.of("..", "docs", "guide", "tables.md")).stream()
@@ -220,6 +229,14 @@ final class ReleaseChangesTest {
                 Arguments.of(ITEM, Release.ofValue(new Unannotated("", 0)), "drops the field name and adds title"),
                 Arguments.of(ITEM, Release.ofValue(new Timed("", Instant.EPOCH)), "Timed.count"),
                 Arguments.of(Release.ofValue(new Wider("", 1L << 40)), ITEM, "Item.count"),
+                Arguments.of(
+                        Release.ofValue(new Listed(List.of("a", "a"), Map.of())),
+                        Release.ofValue(new Distinct(Set.of(), Map.of())),
+                        "lose data in Distinct.tags"),
+                Arguments.of(
+                        Release.ofValue(new Listed(List.of(), Map.of("07", 1, "7", 2))),
+                        Release.ofValue(new Numbered(List.of(), Map.of())),
+                        "lose data in Numbered.counts"),
                 Arguments.of(ITEM, Release.of(1L, ITEM.value), "from (String) to (Long)"),
                 Arguments.of(
                         Release.of(new Debt("a", "b"), 1),
@@ -340,5 +357,25 @@ final class ReleaseChangesTest {
             service.of(old).submit(new Put());
             cluster.restart(upgraded, first).awaitReady(Duration.ofMinutes(1));
         }
+    }
+
+    @Test
+    void rollbackOverTwoStepsOfARenameReadsNoMissingField() throws Exception {
+        Release<?, ?> first = Release.ofValue(new ReadsBoth("tea", 2));
+        Release<?, ?> second = Release.ofValue(new WritesNew("tea", 2));
+        OpenTables old = started(ITEM);
+        OpenTables between = old.addMember(first.tables());
+        first.write(between);
+        second.write(between.addMember(second.tables()));
+
+        assertThatThrownBy(() -> ITEM.assertReadBy(old)).hasMessageContaining("has written its field name as title");
+    }
+
+    @Test
+    void listWithoutDuplicatesMayBecomeASet() throws Exception {
+        Release<?, ?> distinct = Release.ofValue(new Distinct(Set.of("a"), Map.of()));
+
+        distinct.assertReadBy(
+                started(Release.ofValue(new Listed(List.of("a"), Map.of()))).addMember(distinct.tables()));
     }
 }

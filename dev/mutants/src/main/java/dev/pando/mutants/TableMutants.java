@@ -61,5 +61,5 @@ final class TableMutants {
             Mutant.of(
                     "tables-instant-is-handled-early",
                     "A deadline's handler receives a time before its deadline.",
-                    SERVICE.edit("Deadlines", "deadline.plusMillis(1).minusNanos(1)", "deadline")));
+                    SERVICE.edit("StoredAgenda", "time.plusMillis(1).minusNanos(1)", "time")));
 }

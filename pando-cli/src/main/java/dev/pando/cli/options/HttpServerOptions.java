@@ -39,6 +39,12 @@ public final class HttpServerOptions {
                     + " Writes then need the full token or a client certificate, also on loopback.")
     private @Nullable Path readTokenFile;
 
+    @Option(
+            names = "--http-public-url",
+            paramLabel = "URL",
+            description = "Where browsers reach the HTTP server through a reverse proxy, with any path prefix.")
+    private @Nullable String publicUrl;
+
     private CompletableFuture<Void> preloaded = CompletableFuture.completedFuture(null);
 
     /**
@@ -56,12 +62,16 @@ public final class HttpServerOptions {
             if (readTokenFile != null) {
                 throw new CommandException(ExitCode.USAGE, "--http-read-token-file requires --http");
             }
+            if (publicUrl != null) {
+                throw new CommandException(ExitCode.USAGE, "--http-public-url requires --http");
+            }
             return Optional.empty();
         }
         preloaded = Preloader.HTTP.start();
         HttpOptions options = HttpServer.options().maps(maps);
         options = tls == null ? options : options.tls(tls);
         try {
+            options = publicUrl == null ? options : options.publicUrl(publicUrl);
             options = tokenFile == null ? options : options.tokenFile(tokenFile);
             return Optional.of(readTokenFile == null ? options : options.readTokenFile(readTokenFile));
         } catch (IllegalArgumentException e) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** The base of {@code pando rows} and {@code pando sql}, which print one bounded page of a service's data. */
 public abstract class BrowseCommand extends ServiceCommand {
     private static final String OF_JSON = "With --json: one object with columns, rows (each an array), more (whether"
-            + " further rows exist) and next (the value for --after, or null).";
+            + " further rows exist) and next (the value for --after, or null). A later page also has previous (the value for --before).";
 
     @Parameters(index = "0", paramLabel = "SERVICE", description = "The service's name.")
     private String serviceName = "";
@@ -43,6 +43,10 @@ public abstract class BrowseCommand extends ServiceCommand {
         page.path("rows").forEach(row -> table.row(cellsOf(row)));
         environment.out().print(table);
         environment.out().flush();
+        if (page.hasNonNull("previous")) {
+            hint("for the earlier rows, use --before "
+                    + TerminalText.escape(page.path("previous").asText()));
+        }
         if (page.hasNonNull("next")) {
             hint("more rows follow; continue with --after "
                     + TerminalText.escape(page.path("next").asText()));
@@ -71,11 +75,14 @@ public abstract class BrowseCommand extends ServiceCommand {
         @Parameters(
                 index = "2..*",
                 paramLabel = "KEY",
-                description = "Print only the rows whose keys start with these parts. Not for SQLite.")
+                description = "Print only the rows whose keys start with these parts. A last text may be incomplete.")
         private List<String> prefix = List.of();
 
         @Option(names = "--after", paramLabel = "POSITION", description = "Continue where an earlier page has ended.")
         private String after = "";
+
+        @Option(names = "--before", paramLabel = "POSITION", description = "Print the page before a later one.")
+        private String before = "";
 
         public Rows(CliContext environment) {
             super(environment);
@@ -83,7 +90,7 @@ public abstract class BrowseCommand extends ServiceCommand {
 
         @Override
         Browse request() {
-            return table == null ? Browse.tables() : new Browse(Browse.Kind.ROWS, table, prefix, after, limit);
+            return table == null ? Browse.tables() : Browse.rows(table, prefix, after, before, limit);
         }
     }
 

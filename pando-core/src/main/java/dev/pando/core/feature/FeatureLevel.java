@@ -100,6 +100,9 @@ public final class FeatureLevel {
     /** An effect on SQLite has checksums of the rows that it changed, and follows the SQL rules of release 0.7. */
     public static final int CHECKED_EFFECTS = 6;
 
+    /** Free-form JSON in a service's command keeps every digit of its numbers. */
+    public static final int EXACT_TREES = 6;
+
     /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.

@@ -3,6 +3,7 @@ package dev.pando.http.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
 import dev.pando.Member;
@@ -11,11 +12,15 @@ import dev.pando.http.Bank;
 import dev.pando.http.HttpServer;
 import dev.pando.jdbc.PandoDataSource;
 import dev.pando.jdbc.PandoDriver;
+import dev.pando.service.Command;
 import dev.pando.service.Service;
+import dev.pando.service.Table;
+import dev.pando.service.Tables;
 import dev.pando.sqlite.Sqlite;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -71,9 +76,15 @@ final class ConsoleServicesTest {
             page.getByText("Show tables").click();
 
             assertCells("#data tbody tr:first-child td", "<img src=x>␊", "9223372036854775807");
-            assertThat(page.locator("#data form")).isHidden();
-            page.locator("#data .pager button").click();
+            assertThat(page.locator("#data .editor")).isHidden();
+            page.locator("#data .pager button").last().click();
             assertCells("#data tbody td", "z27", "27");
+
+            page.locator("#data .pager button").first().click();
+            assertThat(page.locator("#data tbody tr")).hasCount(20);
+            page.locator("#data [name=prefix]").fill("bo");
+            page.locator("#data [name=prefix]").press("Enter");
+            assertCells("#data tbody td", "bob", "75");
             page.context().close();
         }
     }
@@ -92,8 +103,10 @@ final class ConsoleServicesTest {
 
             runSql("DELETE FROM notes");
             assertThat(page.locator("#data [role=status]")).hasClass("trouble");
-            runSql("SELECT text AS '<i>' FROM notes");
+            runSql("SELECT text AS '<i>' -- a comment\nFROM notes");
             assertCells("#data th, #data td", "<i>", "<b>hi</b>");
+            page.getByText("Schema").click();
+            assertThat(page.locator("#data pre")).hasText("CREATE TABLE notes (text TEXT);");
             page.context().close();
         }
     }
@@ -117,8 +130,65 @@ final class ConsoleServicesTest {
         }
     }
 
+    record Note(@JsonProperty("<b>text</b>") String text, long id) {}
+
+    record Save(Note note) implements Command<Note> {}
+
+    @Test
+    void commandNeedsConfirmationAndItsRecordBecomesColumnsOfText() {
+        Table<Long, Note> notes = Table.of("notes", Long.class, Note.class);
+        Service service = Service.named("notes").command("save", Save.class);
+        try (Member member = service.transactional(Tables.onHeap(notes))
+                        .onCommand(Save.class, (tx, save) -> tx.update(notes, save.note.id, save.note, same -> same))
+                        .register(Raft.options())
+                        .ephemeral()
+                        .start(":0");
+                HttpServer server = HttpServer.start(member, ":0", service)) {
+            page.navigate(server.uri().toString());
+            assertThat(page.locator("#call textarea")).hasValue(Pattern.compile("\"id\": 0"));
+            page.locator("#call textarea")
+                    .fill("{\"note\": {\"<b>text</b>\": \"<img src=x>\", \"id\": 9007199254740993}}");
+            page.locator("#call button").click();
+            page.locator("dialog").getByText("Cancel").click();
+            page.getByText("Show tables").click();
+            assertThat(page.locator("#data [role=status]")).hasText("0 rows.");
+
+            page.locator("#call button").click();
+            page.locator("dialog [type=submit]").click();
+            assertThat(page.locator("#call output")).containsText("\"<img src=x>\", \"id\": 9007199254740993");
+            page.getByText("Show tables").click();
+
+            assertCells("#data th", "key", "<b>text</b>", "id");
+            assertCells("#data td", "9007199254740993", "<img src=x>", "9007199254740993");
+            page.context().close();
+        }
+    }
+
+    @Test
+    void readerCanRunOnlyQueries() {
+        Service service = Bank.named("bank");
+        try (Member member = Bank.handlersOf(service)
+                        .register(Raft.options())
+                        .ephemeral()
+                        .start(":0");
+                HttpServer server = HttpServer.options()
+                        .services(service)
+                        .readToken("a-token-that-only-reads")
+                        .start(member, ":0")) {
+            page.addInitScript("sessionStorage.setItem('pando-token', 'a-token-that-only-reads')");
+            page.navigate(server.uri().toString());
+
+            page.locator("#call button").click();
+
+            assertThat(page.locator("#call output")).hasText("0");
+            assertThat(page.locator("#call option[value=deposit]")).hasCount(0);
+            assertThat(page.locator("#data")).isHidden();
+            page.context().close();
+        }
+    }
+
     private void runSql(String statement) {
-        page.locator("#data input").fill(statement);
-        page.locator("#data input").press("Enter");
+        page.locator("#data textarea").fill(statement);
+        page.locator("#data textarea").press("Control+Enter");
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.http.context;
 
 import dev.pando.PandoClient;
 import dev.pando.http.streams.WatchedMap;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  * @param keepAlive how long a stream may be idle before a keep-alive is sent
  * @param bodyBytes the limit on the total size of buffered request bodies
  * @param nanoTime the clock for client timeouts
+ * @param publicUrl where a reverse proxy serves this server
  */
 public record ServerSettings(
         List<WatchedMap> maps,
@@ -30,4 +32,5 @@ public record ServerSettings(
         Duration timeout,
         Duration keepAlive,
         long bodyBytes,
-        LongSupplier nanoTime) {}
+        LongSupplier nanoTime,
+        Optional<URI> publicUrl) {}

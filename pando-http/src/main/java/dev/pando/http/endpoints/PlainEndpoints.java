@@ -1,21 +1,24 @@
 package dev.pando.http.endpoints;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.http.access.MetricsFilter;
+import dev.pando.http.context.ServerSettings;
 import dev.pando.http.json.Json;
 import dev.pando.http.problem.ClientText;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.Exchange;
 import dev.pando.http.request.Route;
-import dev.pando.service.tools.JsonService;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -50,9 +53,12 @@ public final class PlainEndpoints {
      *
      * @param page the console's file to serve at {@code /}
      */
-    public static List<Route> documents(String page, Supplier<byte[]> openApi) {
+    public static List<Route> documents(String page, Supplier<ObjectNode> openApi, Optional<URI> publicUrl) {
         return List.of(
-                Route.open("GET", "/openapi.json", exchange -> exchange.respond(200, Exchange.JSON, openApi.get()))
+                Route.open(
+                                "GET",
+                                "/openapi.json",
+                                exchange -> exchange.respond(200, Exchange.JSON, withServer(openApi.get(), publicUrl)))
                         .onExecutor(),
                 Route.open("GET", "/problems/{name}", PlainEndpoints::problem),
                 page("/", page),
@@ -60,14 +66,27 @@ public final class PlainEndpoints {
     }
 
     /** Returns the routes that the server of a single member has besides the member's own. */
-    public static List<Route> ofMember(Optional<Supplier<String>> metrics, List<JsonService> services) {
-        List<Route> all = new ArrayList<>(documents(MEMBER_PAGE, () -> Json.bytes(ServiceOpenApi.document(services))));
-        all.add(metrics(metrics));
+    public static List<Route> ofMember(ServerSettings settings) {
+        List<Route> all = new ArrayList<>(documents(
+                MEMBER_PAGE, () -> ServiceOpenApi.document(settings.recipes().services()), settings.publicUrl()));
+        all.add(metrics(settings.metrics()));
         return all;
     }
 
+    private static byte[] withServer(ObjectNode openApi, Optional<URI> publicUrl) {
+        publicUrl.ifPresent(url -> openApi.putArray("servers").addObject().put("url", url.toString()));
+        return Json.bytes(openApi);
+    }
+
+    /** A page's links are relative, because a proxy may put a prefix before the server's root. */
     public static Route page(String path, String file) {
-        return Route.open("GET", path, exchange -> answerFile(exchange, CONSOLE + file));
+        String toRoot = "../"
+                .repeat((int) path.chars().filter(character -> character == '/').count() - 1);
+        return Route.open("GET", path, exchange -> {
+            String html = new String(resource(CONSOLE + file).orElseThrow(), StandardCharsets.UTF_8);
+            String linked = toRoot.isEmpty() ? html : html.replace("=\"./", "=\"" + toRoot);
+            exchange.respond(200, Objects.requireNonNull(TYPES.get("html")), linked.getBytes(StandardCharsets.UTF_8));
+        });
     }
 
     private static void metrics(Exchange exchange, Optional<Supplier<String>> metrics) {

@@ -9,14 +9,18 @@ import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.DecodedBodies;
 import dev.pando.http.request.Exchange;
+import dev.pando.http.request.Preconditions;
 import dev.pando.http.request.Route;
 import dev.pando.http.request.Rule;
 import dev.pando.internal.limit.CallMemory;
+import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.Reply;
+import dev.pando.service.values.DateTimeSeconds;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -32,11 +36,13 @@ final class ServiceCalls {
     private final ServerContext context;
     private final JsonService service;
     private final JsonCalls calls;
+    private final Map<String, DateTimeSeconds> timesByName;
 
     ServiceCalls(ServerContext context, JsonService service, JsonCalls calls) {
         this.context = context;
         this.service = service;
         this.calls = calls;
+        this.timesByName = service.timesByName();
     }
 
     List<Route> routes() {
@@ -58,7 +64,7 @@ final class ServiceCalls {
         CompletableFuture<Reply> reply = start(exchange, command.name());
         exchange.then(
                 ServiceProblems.ofCommand(reply),
-                done -> respond(exchange, command.hasResult(), done, Reply::encodeValue));
+                done -> respond(exchange, command.name(), command.hasResult(), done, Reply::encodeValue));
     }
 
     /** Responds to a keyed command that this release does not declare. Another release may have applied it. */
@@ -71,7 +77,7 @@ final class ServiceCalls {
         });
         exchange.then(
                 ServiceProblems.ofCommand(reply),
-                done -> respond(exchange, !done.value().isNull(), done, Reply::encodeValue));
+                done -> respond(exchange, command, !done.value().isNull(), done, Reply::encodeValue));
     }
 
     private CompletableFuture<Reply> start(Exchange exchange, String command) {
@@ -118,7 +124,7 @@ final class ServiceCalls {
         });
         exchange.then(ServiceProblems.ofQuery(reply), done -> {
             exchange.header("ETag", "\"" + Long.toHexString(done.checksum()) + "\"");
-            respond(exchange, query.hasResult(), done, ServiceCalls::encodeQueryResult);
+            respond(exchange, query.name(), query.hasResult(), done, ServiceCalls::encodeQueryResult);
         });
     }
 
@@ -135,7 +141,7 @@ final class ServiceCalls {
 
     private static long checksumOf(String tag) {
         try {
-            return Long.parseUnsignedLong(unquote(tag), 16);
+            return Long.parseUnsignedLong(unquote(Preconditions.originalTag(tag)), 16);
         } catch (NumberFormatException e) {
             throw ProblemException.invalid(
                     "'changedFrom' must be the ETag of an earlier response, not '" + ClientText.brief(tag) + "'.");
@@ -151,14 +157,22 @@ final class ServiceCalls {
         }
     }
 
-    private static void respond(Exchange exchange, boolean hasResult, Reply reply, Function<Reply, byte[]> encoder) {
+    private void respond(
+            Exchange exchange, String request, boolean hasResult, Reply reply, Function<Reply, byte[]> encoder) {
         if (reply.error() != null) {
-            throw ServiceProblems.declared(reply.error(), reply);
+            throw ServiceProblems.declared(
+                    reply.error(), reply, ExactJson.parse(withSeconds(reply.error(), reply.encodeValue())));
         }
         if (hasResult) {
-            exchange.respond(200, Exchange.JSON, encoder.apply(reply));
+            exchange.respond(200, Exchange.JSON, withSeconds(request, encoder.apply(reply)));
         } else {
             exchange.respond(204);
         }
+    }
+
+    /** @param name that of a request or an error, which only another release may declare */
+    private byte[] withSeconds(String name, byte[] json) {
+        DateTimeSeconds times = timesByName.get(name);
+        return times == null ? json : times.addTo(json);
     }
 }

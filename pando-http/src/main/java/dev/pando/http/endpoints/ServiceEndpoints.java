@@ -83,6 +83,10 @@ final class ServiceEndpoints {
         return context.within(served.calls.run(BuiltIn.describe(), Consistency.LOCAL))
                 .<JsonNode>thenApply(overview -> {
                     boolean hasData = !overview.path("data").asText().equals("none");
+                    overview.path("requests").forEach(request -> ((ObjectNode) request)
+                            .put(
+                                    "callable",
+                                    isCallable(served, request.path("name").asText(), exchange)));
                     return ((ObjectNode) overview).put("browsable", isAdmin && hasData);
                 })
                 .exceptionally(failure -> Json.object()
@@ -90,14 +94,21 @@ final class ServiceEndpoints {
                         .set("problem", ProblemException.ofRead(failure).json()));
     }
 
+    private static boolean isCallable(Served served, String name, Exchange exchange) {
+        return served.service.requests().stream()
+                .anyMatch(request -> request.name().equals(name)
+                        && exchange.rights().hasOnMachine(request.role(), served.service.name()));
+    }
+
     private void listTables(Exchange exchange) {
         browse(exchange, CompletableFuture.completedFuture(Json.object()), fields -> Browse.tables());
     }
 
     private void readRows(Exchange exchange) {
-        browse(exchange, exchange.jsonBody("table", "prefix", "after", "limit"), fields -> {
+        browse(exchange, exchange.jsonBody("table", "prefix", "after", "before", "limit"), fields -> {
             String after = fields.body().hasNonNull("after") ? fields.text("after") : "";
-            return new Browse(Browse.Kind.ROWS, fields.text("table"), prefixOf(fields), after, limitOf(fields));
+            String before = fields.body().hasNonNull("before") ? fields.text("before") : "";
+            return Browse.rows(fields.text("table"), prefixOf(fields), after, before, limitOf(fields));
         });
     }
 

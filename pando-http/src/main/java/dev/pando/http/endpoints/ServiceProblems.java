@@ -1,5 +1,6 @@
 package dev.pando.http.endpoints;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.CommandRejectedException;
 import dev.pando.QueryFailedException;
 import dev.pando.RaftException;
@@ -18,11 +19,11 @@ final class ServiceProblems {
 
     private ServiceProblems() {}
 
-    static ProblemException declared(String error, Reply reply) {
+    static ProblemException declared(String error, Reply reply, JsonNode fields) {
         String detail = reply.message().isEmpty() ? error : reply.message();
         return new ProblemException(Problem.DECLARED_ERROR, detail)
                 .with("error", error)
-                .with("fields", reply.value());
+                .with("fields", fields);
     }
 
     static <T> CompletableFuture<T> ofCommand(CompletableFuture<T> call) {

@@ -54,7 +54,7 @@ public final class HostApi implements Api {
         all.addAll(new ShardEndpoints(resources, clients).routes());
         all.add(PlainEndpoints.metrics(settings.metrics()));
         all.addAll(PlainEndpoints.documents(
-                "host.html", () -> HostOpenApi.document(settings.recipes().services())));
+                "host.html", () -> HostOpenApi.document(settings.recipes().services()), settings.publicUrl()));
         this.routes = List.copyOf(all);
     }
 

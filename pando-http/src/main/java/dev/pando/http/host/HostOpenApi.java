@@ -22,7 +22,7 @@ final class HostOpenApi {
 
     private HostOpenApi() {}
 
-    static byte[] document(List<JsonService> services) {
+    static ObjectNode document(List<JsonService> services) {
         ObjectNode document = ServiceOpenApi.document(services);
         ObjectNode ofHost = read("openapi-host.json");
         ObjectNode paths = objectIn(ofHost, "paths");
@@ -40,7 +40,7 @@ final class HostOpenApi {
         Json.forEachField(ofHost.path("components"), (kind, added) -> {
             objectIn(components, kind).setAll((ObjectNode) added);
         });
-        return Json.bytes(document);
+        return document;
     }
 
     /** Returns the object in a field, which is added if it is missing. */

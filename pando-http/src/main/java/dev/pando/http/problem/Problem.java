@@ -11,7 +11,7 @@ public enum Problem {
             401,
             "Authentication required",
             "Send the token as `Authorization: Bearer TOKEN` or, with TLS, present a client certificate."),
-    FOREIGN_PAGE(403, "Origin or host not allowed", "Open the web console directly at this server's address."),
+    FOREIGN_PAGE(403, "Origin or host not allowed", "Use this server's own address, or its declared public URL."),
     READ_ONLY(403, "The token is read-only", "Send the full token or, with TLS, only a client certificate."),
     ACCESS_DENIED(403, "Access denied", "Use a credential that has the missing role, or ask for a grant."),
     NOT_FOUND(404, "Not found", "See /openapi.json for the available resources."),

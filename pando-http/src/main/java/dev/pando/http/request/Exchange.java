@@ -403,6 +403,7 @@ public final class Exchange {
         probe.stop(response);
         response.setStatus(200);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, format.contentType());
+        response.getHeaders().put("X-Accel-Buffering", "no"); // nginx would hold the lines back
         return new StreamTarget(response, callback);
     }
 }

@@ -38,11 +38,10 @@ public record Preconditions(
 
     /** @throws ProblemException if a header is malformed */
     public static Preconditions of(Exchange exchange) {
-        // If-Match compares strongly, so a weak tag never matches. If-None-Match compares weakly.
-        return new Preconditions(parse(exchange, "If-Match", false), parse(exchange, "If-None-Match", true));
+        return new Preconditions(parse(exchange, "If-Match"), parse(exchange, "If-None-Match"));
     }
 
-    private static @Nullable Tags parse(Exchange exchange, String header, boolean includesWeak) {
+    private static @Nullable Tags parse(Exchange exchange, String header) {
         List<String> lines = exchange.request().getHeaders().getValuesList(header);
         if (lines.isEmpty()) {
             return null;
@@ -54,9 +53,7 @@ public record Preconditions(
         List<String> tags = new ArrayList<>();
         int end = 0;
         for (Matcher tag = TAG.matcher(value); tag.find(); end = tag.end()) {
-            if (includesWeak || tag.group(1) == null) {
-                tags.add(tag.group(2));
-            }
+            tags.add(originalTag(tag.group(2)));
         }
         // An empty header is more likely an unset variable than a wish to write unconditionally.
         if (end == 0 || !SEPARATORS.matcher(value.substring(end)).matches()) {
@@ -64,6 +61,14 @@ public record Preconditions(
                     + ClientText.brief(value) + "'.");
         }
         return new Tags(false, tags);
+    }
+
+    /**
+     * Undoes what a compressing proxy does to an entity tag: nginx marks it as weak, and Apache and Caddy append the
+     * coding. A tag names a version and not its bytes, so even If-Match accepts those forms.
+     */
+    public static String originalTag(String tag) {
+        return tag.replaceFirst("^W/", "").replaceFirst("-(gzip|br|zstd|deflate)(\"?)$", "$2");
     }
 
     public boolean passesIfMatch(@Nullable String tag) {

@@ -23,7 +23,7 @@ import org.eclipse.jetty.server.Response;
 
 /**
  * Enforces the same-origin policy, and admits the senders that the {@link Authenticator} accepts. Requests by web
- * pages of other origins are always rejected, including through DNS rebinding, and those pages cannot embed the web
+ * pages of undeclared origins are always rejected, including through DNS rebinding, and those pages cannot embed the web
  * console in a frame.
  */
 public final class Guard {
@@ -48,6 +48,13 @@ public final class Guard {
 
     private static final Pattern PORT = Pattern.compile(":[0-9]*$");
 
+    /** A browser sends an Origin for the console's modules. They are public, and let the page show what is wrong. */
+    private static final Pattern SCRIPT = Pattern.compile("/[a-z]+\\.js");
+
+    private static final String PUBLIC_URL = "--http-public-url, pando.http.public-url or HttpOptions.publicUrl";
+
+    private final Origins origins;
+    private final CrossOrigin crossOrigin;
     private final Authenticator authenticator;
     private final String ownGroup;
     private final String ownHost;
@@ -59,7 +66,9 @@ public final class Guard {
      * @param ownGroup the group that a path addresses unless it names one
      * @param ownHost the host name in the listen address; empty if there is none
      */
-    public Guard(Authenticator authenticator, String ownGroup, String ownHost) {
+    public Guard(Authenticator authenticator, String ownGroup, String ownHost, Origins origins) {
+        this.origins = origins;
+        this.crossOrigin = new CrossOrigin(origins.ofServices());
         this.authenticator = authenticator;
         this.ownGroup = ownGroup;
         this.ownHost = ownHost.toLowerCase(Locale.ROOT);
@@ -67,14 +76,25 @@ public final class Guard {
 
     /** @throws ProblemException if the request comes, or may come, from a page of another origin */
     void checkOrigin(Request request) {
-        String named = hostOf(request);
+        if (!crossOrigin.allows(request)) {
+            checkPage(request);
+        }
+        if (authenticator.isOff()) {
+            checkHost(hostOf(request));
+        }
+    }
+
+    private void checkPage(Request request) {
         String origin = request.getHeaders().get(HttpHeader.ORIGIN);
-        if (origin != null
-                && !origin.equalsIgnoreCase("http://" + named)
-                && !origin.equalsIgnoreCase("https://" + named)) {
+        if (origin != null && !isOwn(origin, request) && !isScript(request)) {
+            String forOtherSites = CrossOrigin.isCall(request)
+                    ? " For another site's page, list its origin in pando.http.allowed-origins or HttpOptions.allowedOrigins."
+                    : "";
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
-                    "Cross-origin requests from " + ClientText.brief(origin) + " are not allowed.");
+                    "Cross-origin requests from " + ClientText.brief(origin)
+                            + " are not allowed. If that is a reverse proxy" + " for this server, declare its URL with "
+                            + PUBLIC_URL + "." + forOtherSites);
         }
         String site = request.getHeaders().get("Sec-Fetch-Site");
         boolean isForeign = "cross-site".equals(site) || "same-site".equals(site);
@@ -83,9 +103,19 @@ public final class Guard {
                     Problem.FOREIGN_PAGE,
                     "Requests from pages of other sites are not allowed (Sec-Fetch-Site: " + site + ").");
         }
-        if (authenticator.isOff()) {
-            checkHost(named);
-        }
+    }
+
+    private boolean isOwn(String origin, Request request) {
+        String named = hostOf(request);
+        return origin.equalsIgnoreCase("http://" + named)
+                || origin.equalsIgnoreCase("https://" + named)
+                || origins.isPublicOrigin(origin);
+    }
+
+    private static boolean isScript(Request request) {
+        return request.getMethod().equals("GET")
+                && SCRIPT.matcher(String.valueOf(request.getHttpURI().getPath()))
+                        .matches();
     }
 
     private static String hostOf(Request request) {
@@ -99,12 +129,13 @@ public final class Guard {
         }
         String name = PORT.matcher(named).replaceFirst("");
         // An HTTP/1.0 probe may send no Host, whereas a browser always does.
-        if (!name.isEmpty() && !isLiteralHost(name) && !name.equals(ownHost)) {
+        if (!name.isEmpty() && !isLiteralHost(name) && !name.equals(ownHost) && !origins.isPublicHost(name)) {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
                     "The Host header '" + ClientText.brief(name)
                             + "' is rejected to prevent DNS rebinding, because this"
-                            + " request has no authentication. Connect to localhost or an IP address, or "
+                            + " request has no authentication. Behind a reverse proxy, declare its URL with "
+                            + PUBLIC_URL + ". Otherwise, connect to localhost or an IP address, or "
                             + authenticator.howToAddToken());
         }
         lastAcceptedHost = named;
@@ -158,7 +189,12 @@ public final class Guard {
         }
     }
 
-    void addHeaders(Response response) {
+    boolean isPreflight(Request request) {
+        return crossOrigin.isPreflight(request);
+    }
+
+    void addHeaders(Request request, Response response) {
+        crossOrigin.addHeaders(request, response);
         SECURITY_HEADERS.forEach(response.getHeaders()::add);
     }
 }

@@ -68,7 +68,7 @@ public final class Router extends Handler.Abstract.NonBlocking {
     public boolean handle(Request request, Response response, Callback callback) {
         // Calls to the member have their own timeouts. Stalled reads and writes still hit the idle timeout.
         request.addIdleTimeoutListener(timeout -> false);
-        guard.addHeaders(response);
+        guard.addHeaders(request, response);
         if (request.getHeaders().contains(HttpHeader.CONNECTION, "close")) {
             response.getHeaders().put(HttpHeader.CONNECTION, "close"); // Jetty 12.0 forgets it after 100 Continue
         }
@@ -98,6 +98,10 @@ public final class Router extends Handler.Abstract.NonBlocking {
         Exchange exchange = exchange(request, response, callback, "", new Fields());
         try {
             guard.checkOrigin(request);
+            if (guard.isPreflight(request)) {
+                exchange.respond(204);
+                return;
+            }
             String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "/");
             Optional<String> group = api.guardedGroup(path);
             Rights rights = null;

@@ -1,14 +1,17 @@
 // Client for the HTTP API (docs/reference/http.md). Requests have a timeout, and streamed responses a size limit.
 
-const TOKEN = "pando-token";
+/** The path of the server's root, which a reverse proxy may have put under a prefix. */
+export const ROOT = new URL(".", import.meta.url).pathname;
+
+const TOKEN = ROOT === "/" ? "pando-token" : `pando-token:${ROOT}`; // one origin may serve several clusters
 const READ_LIMIT_MS = 8_000;
 export const UNAUTHORIZED = 401;
 const ORDER_LIMIT_MS = 120_000;
 
 /** The group that this page shows if a host serves it; otherwise null. */
-export const group = /^\/groups\/([^/]+)\/$/.exec(location.pathname)?.[1] ?? null;
+export const group = /^groups\/([^/]+)\/$/.exec(location.pathname.slice(ROOT.length))?.[1] ?? null;
 
-const BASE = group === null ? "/" : location.pathname;
+const BASE = group === null ? ROOT : location.pathname;
 
 /** A failed request, with the server's problem details. `status` is 0 if there was no response. */
 export class Problem extends Error {
@@ -48,13 +51,23 @@ export async function listing(path, field, query = {}) {
 export const serviceList = async () => (await json("GET", "services")).services;
 export const tablesOf = (service) => page("GET", service, "tables");
 export const rowsOf = (service, request) => page("POST", service, "rows", request);
-export const runSql = (service, sql) => page("POST", service, "sql", { sql });
+export const runSql = (service, sql, limit) => page("POST", service, "sql", { sql, limit });
 
-/** Fetches a page of a service's data. Its numbers keep their digits, where the browser supports that. */
+/** Fetches a page of a service's data. */
 async function page(method, service, path, body) {
   const response = await send(method, `services/${encodeURIComponent(service)}/${path}`, body);
-  const exact = (key, value, context) => (typeof value === "number" && JSON.rawJSON ? JSON.rawJSON(context.source) : value);
-  return JSON.parse(await response.text(), exact);
+  return parseExactly(await response.text());
+}
+
+/** Parses JSON so that its numbers keep their digits, where the browser supports that. */
+export function parseExactly(text) {
+  return JSON.parse(text, (key, value, context) => (typeof value === "number" && JSON.rawJSON ? JSON.rawJSON(context.source) : value));
+}
+
+/** Runs a query, or a command with a request key. The JSON stays text in both directions, so that no digit is lost. */
+export async function call(service, { kind, name }, text, key) {
+  const path = `services/${encodeURIComponent(service)}/${kind === "query" ? "queries" : "commands"}/${encodeURIComponent(name)}`;
+  return (await send("POST", path, text || "{}", key ? { "Idempotency-Key": key } : {})).text();
 }
 
 export const hostStatus = () => json("GET", "status");
@@ -97,7 +110,7 @@ async function send(method, path, body, headers = {}) {
     response = await fetch(`${BASE}${path}`, {
       method,
       headers,
-      body: body && JSON.stringify(body),
+      body: typeof body === "string" ? body : body && JSON.stringify(body),
       signal: AbortSignal.timeout(method === "GET" ? READ_LIMIT_MS : ORDER_LIMIT_MS),
       cache: "no-store",
     });
@@ -118,14 +131,15 @@ async function send(method, path, body, headers = {}) {
     access.readOnly = response.headers.get("Pando-Access") === "read";
   }
   if (!response.ok) {
-    throw await problem(response);
+    throw await problem(response, method);
   }
   return response;
 }
 
-async function problem(response) {
+async function problem(response, method) {
   const told = await response.json().catch(() => ({}));
-  return new Problem({ title: `The member returned HTTP status ${response.status}`, ...told, status: response.status });
+  const mayHaveTakenEffect = response.status >= 500 && !told.type && method !== "GET"; // the error is a proxy's
+  return new Problem({ title: `The member returned HTTP status ${response.status}`, mayHaveTakenEffect, ...told, status: response.status });
 }
 
 /** Parses an NDJSON body. `whole` is false if reading stopped after `maxBytes`. */

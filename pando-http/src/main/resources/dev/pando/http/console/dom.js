@@ -40,6 +40,16 @@ export function say(node, text) {
   }
 }
 
+/** Makes Ctrl+Enter, or Cmd+Enter, submit a form from its text area. */
+export function submitOnControlEnter(form) {
+  form.addEventListener("keydown", (event) => {
+    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) {
+      event.preventDefault();
+      form.requestSubmit();
+    }
+  });
+}
+
 /**
  * Reconciles a node's children with the items, by key and in order. Existing children are updated in place, which
  * preserves focus, selection and transitions.

@@ -74,7 +74,7 @@ async function fetchPage(contains, { trouble, after }) {
 
 function createRow({ name }) {
   const number = () => el("td", { class: "number" });
-  return el("tr", {}, el("th", { scope: "row" }, el("a", { href: `/groups/${encodeURIComponent(name)}/` }, name)), el("td"), el("td"), number(), number(), number());
+  return el("tr", {}, el("th", { scope: "row" }, el("a", { href: `groups/${encodeURIComponent(name)}/` }, name)), el("td"), el("td"), number(), number(), number());
 }
 
 function updateRow(row, group) {

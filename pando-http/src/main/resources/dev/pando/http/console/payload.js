@@ -25,6 +25,11 @@ export function printable(text) {
   return text.replace(UNSEEN, visible);
 }
 
+/** Like `printable`, but keeps the line breaks and the tabs. */
+export function printableLines(text) {
+  return text.replace(/\r\n/g, "\n").replace(/[^\n\t]+/g, (part) => printable(part));
+}
+
 export function size(entry) {
   return entry.payload === undefined ? Math.floor(((entry.payloadBase64 ?? "").length * 3) / 4) : entry.payload.length;
 }

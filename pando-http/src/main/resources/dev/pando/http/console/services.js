@@ -1,6 +1,7 @@
 // The view of a service's commands and queries, with the calls that this member has counted.
 
 import { serviceList } from "./api.js";
+import { CallForm } from "./call.js";
 import { DataBrowser } from "./data.js";
 import { inWords } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
@@ -19,12 +20,14 @@ const COLUMNS = [
 
 export class Services {
   #section;
+  #call;
   #data;
   #choice;
   #names = [];
 
-  constructor(section, dataSection) {
+  constructor(section, callSection, dataSection) {
     this.#section = section;
+    this.#call = new CallForm(callSection);
     this.#data = new DataBrowser(dataSection);
     this.#choice = section.querySelector("select");
     this.#choice.addEventListener("change", () => this.#load());
@@ -40,6 +43,7 @@ export class Services {
     const name = pick(this.#choice, this.#names);
     set(this.#section, "hidden", name === null);
     if (name === null) {
+      this.#call.offer(null);
       this.#data.offer(null);
       return;
     }
@@ -79,6 +83,7 @@ export class Services {
       () => el("li", { class: "trouble" }),
       (li, request) => say(li, printable(request.lastFailure)),
     );
+    this.#call.offer(service);
     this.#data.offer(service.browsable ? service : null);
   }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConsoleFilesTest {
-    private static final Pattern PRELOADED = Pattern.compile("<link rel=\"modulepreload\" href=\"/([^\"]+)\" />");
+    private static final Pattern PRELOADED = Pattern.compile("<link rel=\"modulepreload\" href=\"\\./([^\"]+)\" />");
     private static final Pattern IMPORTED = Pattern.compile("from \"\\./([^\"]+)\";");
 
     /** Without preloading, a browser would discover the modules one at a time and render later. */

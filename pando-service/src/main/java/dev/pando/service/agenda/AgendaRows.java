@@ -14,6 +14,11 @@ public interface AgendaRows {
 
     void put(String key, String json);
 
+    /** Like {@link #put}, for the row of a declared job. That job may be what frees space. */
+    default void putEvenIfFull(String key, String json) {
+        put(key, json);
+    }
+
     void remove(String key);
 
     /** Returns the first rows from one key, inclusive, up to a higher one, exclusive. */

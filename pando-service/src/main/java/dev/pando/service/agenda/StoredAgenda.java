@@ -163,7 +163,7 @@ public final class StoredAgenda implements Agenda {
     }
 
     public void setLastRunMs(String job, long timeMs) {
-        rows.put("r/" + job, Long.toString(timeMs));
+        rows.putEvenIfFull("r/" + job, Long.toString(timeMs));
     }
 
     // Outboxes

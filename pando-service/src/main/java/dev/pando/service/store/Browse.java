@@ -1,5 +1,6 @@
 package dev.pando.service.store;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 
 /**
@@ -7,7 +8,7 @@ import java.util.List;
  *
  * @param text a table's name for {@link Kind#ROWS}, or the statement for {@link Kind#SQL}
  * @param prefix the first parts of the keys to list, as text
- * @param after the {@link RowPage#next} of the previous page; empty for the first
+ * @param after the position at which to continue, with its direction; empty for the first page
  * @param limit the most rows to return
  */
 public record Browse(Kind kind, String text, List<String> prefix, String after, int limit) {
@@ -16,6 +17,9 @@ public record Browse(Kind kind, String text, List<String> prefix, String after, 
 
     /** How long a request may run. */
     public static final int TIMEOUT_SECONDS = 5;
+
+    /** Marks a position before which to continue. A further component would make a member of release 0.6 fail. */
+    private static final String BACKWARD = "before:";
 
     public enum Kind {
         /** The names of the tables. */
@@ -35,6 +39,26 @@ public record Browse(Kind kind, String text, List<String> prefix, String after, 
 
     public static Browse tables() {
         return new Browse(Kind.TABLES, "", List.of(), "", MAX_LIMIT);
+    }
+
+    /**
+     * @param after the {@link RowPage#next} of a page, or empty
+     * @param before the {@link RowPage#previous} of a page, or empty
+     */
+    public static Browse rows(String table, List<String> prefix, String after, String before, int limit) {
+        if (!after.isEmpty() && !before.isEmpty()) {
+            throw new IllegalArgumentException("Continue either after a position or before one, not both.");
+        }
+        return new Browse(Kind.ROWS, table, prefix, before.isEmpty() ? after : BACKWARD + before, limit);
+    }
+
+    @JsonIgnore
+    public boolean isBackward() {
+        return after.startsWith(BACKWARD);
+    }
+
+    public String position() {
+        return isBackward() ? after.substring(BACKWARD.length()) : after;
     }
 
     public static Browse sql(String statement, int limit) {

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +88,43 @@ public final class RowPage {
      */
     public void next(@Nullable String position) {
         json.put("more", true).put("next", position);
+    }
+
+    public boolean hasMore() {
+        return json.path("more").asBoolean();
+    }
+
+    /** Notes the position before which a request for the earlier rows continues. */
+    public void previous(String position) {
+        json.put("previous", position);
+    }
+
+    /**
+     * Puts the rows of a table in ascending order, and notes the positions of the neighbouring pages.
+     *
+     * @param first the position at the row that was added first
+     * @param last the position at the row that was added last
+     * @param hasFurther whether more rows lie in the request's direction
+     */
+    public void link(Browse request, String first, String last, boolean hasFurther) {
+        if (request.isBackward()) {
+            reverseRows();
+            next(first);
+        } else if (!request.position().isEmpty()) {
+            previous(first);
+        }
+        if (hasFurther && request.isBackward()) {
+            previous(last);
+        } else if (hasFurther) {
+            next(last);
+        }
+    }
+
+    private void reverseRows() {
+        List<JsonNode> all = new ArrayList<>();
+        rows.forEach(all::add);
+        Collections.reverse(all);
+        rows.removeAll().addAll(all);
     }
 
     public ObjectNode json() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessRole;
 import dev.pando.Codec;
 import dev.pando.Member;
+import dev.pando.service.values.DateTimeSeconds;
 import dev.pando.service.values.DecodedSize;
 import dev.pando.service.values.JsonSchemas;
 import java.util.List;
@@ -58,6 +59,9 @@ public interface JsonService {
 
     /** Returns the schema of each declared error's fields, by the error's name. */
     Map<String, ObjectNode> errorSchemas(JsonSchemas schemas);
+
+    /** Returns what completes the times in each request's result and in each error's fields. */
+    Map<String, DateTimeSeconds> timesByName();
 
     /** @throws IllegalArgumentException if the member has not registered this service */
     JsonCalls on(Member member);

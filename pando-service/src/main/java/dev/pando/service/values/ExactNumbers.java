@@ -102,7 +102,7 @@ final class ExactNumbers extends JsonParserDelegate {
     }
 
     /** Each JDK prints a binary number with its own count of digits, and may round the last one either way. */
-    private static boolean isSame(String text, double value, String printed) {
+    static boolean isSame(String text, double value, String printed) {
         if (text.equals(printed)) {
             return true;
         }

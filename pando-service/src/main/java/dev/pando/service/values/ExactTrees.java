@@ -3,7 +3,10 @@ package dev.pando.service.values;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -19,11 +22,24 @@ import org.jspecify.annotations.Nullable;
 final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+    /** The attribute of a reader that rejects a number which a double cannot hold. */
+    static final String ONLY_DOUBLES = "pando-only-doubles";
+
     private final Class<T> type;
 
     private ExactTrees(Class<T> type) {
         super(type);
         this.type = type;
+    }
+
+    /** Returns a mapper that reads the trees in a type exactly. It is the given one if the type has none. */
+    static ObjectMapper mapperFor(JavaType type, ObjectMapper mapper) {
+        if (Types.partsWithFieldsOf(type).stream().noneMatch(JsonNode.class::isAssignableFrom)) {
+            return mapper;
+        }
+        SimpleModule module = new SimpleModule("pando-exact-trees");
+        addTo(module);
+        return mapper.copy().registerModule(module);
     }
 
     static void addTo(SimpleModule module) {
@@ -66,7 +82,7 @@ final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
             return object;
         }
         return switch (in.currentToken()) {
-            case VALUE_NUMBER_FLOAT -> decimalOf(in.getText());
+            case VALUE_NUMBER_FLOAT -> decimalOf(in, context);
             case VALUE_NUMBER_INT -> integerOf(in);
             case VALUE_NULL -> NODES.nullNode();
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(in.getBooleanValue());
@@ -75,8 +91,15 @@ final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
         };
     }
 
-    private static JsonNode decimalOf(String text) {
+    private static JsonNode decimalOf(JsonParser in, DeserializationContext context) throws IOException {
+        String text = in.getText();
+        if (context.isEnabled(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS) && !in.isNaN()) {
+            return new DecimalNode(new BigDecimal(text));
+        }
         double value = Double.parseDouble(text);
+        if (context.getAttribute(ONLY_DOUBLES) != null) {
+            FittingNumbers.requireDouble(text, value, in);
+        }
         return text.equals(Double.toString(value)) ? NODES.numberNode(value) : new DecimalNode(new BigDecimal(text));
     }
 

@@ -3,6 +3,7 @@ package dev.pando.service.values;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.UUID;
 
 /** Writes JSON that shows the fields of a type, with a placeholder for each value. */
 final class JsonExample {
@@ -29,6 +30,9 @@ final class JsonExample {
         if (!choices.isEmpty()) {
             return valueOf(choices.path(0), depth);
         }
+        if (schema.has("examples")) {
+            return schema.path("examples").path(0);
+        }
         if (!schema.path("enum").isEmpty()) {
             return schema.path("enum").path(0);
         }
@@ -51,7 +55,8 @@ final class JsonExample {
         return switch (format) {
             case "date-time" -> "2030-12-31T23:59:00Z";
             case "date" -> "2030-12-31";
-            default -> format;
+            case "uuid" -> new UUID(0, 0).toString();
+            default -> "";
         };
     }
 }

@@ -35,6 +35,7 @@ public final class JsonType {
     private final ObjectReader reader;
     private final ObjectReader reorderingReader;
     private final boolean isImmutable;
+    private final DateTimeSeconds times = new DateTimeSeconds(schemas -> schemas.of(this));
 
     private JsonType(JavaType declared, ObjectMapper complete, boolean isRequest) {
         this.complete = complete;
@@ -93,7 +94,7 @@ public final class JsonType {
      * @throws IllegalArgumentException if the mapper cannot write or read a part of the type
      */
     public static JsonType of(JavaType type, ObjectMapper mapper) {
-        return new JsonType(type, exact(type, mapper), /* isRequest= */ false);
+        return new JsonType(type, ExactTrees.mapperFor(type, exact(type, mapper)), /* isRequest= */ false);
     }
 
     /** Ignoring a part of a request would change its effect, so an unknown property is an error. */
@@ -137,6 +138,10 @@ public final class JsonType {
     /** Returns a reader that gives a sorted collection its natural order, whatever order the JSON has. */
     ObjectReader reorderingReader() {
         return reorderingReader;
+    }
+
+    public DateTimeSeconds times() {
+        return times;
     }
 
     public boolean isVoid() {

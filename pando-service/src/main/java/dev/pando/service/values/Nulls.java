@@ -1,13 +1,18 @@
 package dev.pando.service.values;
 
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * expect it would halt the service on every member.
  */
 public final class Nulls {
+    static final String PROBLEM = "is missing, is null or contains null";
+
     /** The components of each record class that are not primitive. */
     private static final ClassValue<List<Component>> COMPONENTS = new ClassValue<>() {
         @Override
@@ -28,7 +35,25 @@ public final class Nulls {
 
     private record Component(Property property, boolean mayBeNull) {}
 
-    private record Found(Property property, String path) {}
+    /** @param path returns the place of the null, with the names that a mapper gives the components */
+    private record Found(Property property, Function<DeserializationConfig, String> path) {
+        Found within(String step) {
+            return new Found(property, config -> FieldPaths.join(step, path.apply(config)));
+        }
+
+        Found within(Property owner) {
+            return new Found(property, config -> FieldPaths.join(jsonNameOf(owner, config), path.apply(config)));
+        }
+
+        private static String jsonNameOf(Property component, DeserializationConfig config) {
+            Field field = component.field();
+            return config.introspect(config.constructType(field.getDeclaringClass())).findProperties().stream()
+                    .filter(property -> property.getInternalName().equals(field.getName()))
+                    .map(BeanPropertyDefinition::getName)
+                    .findFirst()
+                    .orElse(component.name());
+        }
+    }
 
     private Nulls() {}
 
@@ -60,10 +85,28 @@ public final class Nulls {
         }
     }
 
-    /** Returns the path of the first component that {@link #check} rejects, such as {@code line.item}, or else null. */
-    static @Nullable String pathOfFirst(Object value) {
+    /** Returns the JSON path of the first null that {@link #check} rejects, such as {@code lines[0].item}, or else null. */
+    static @Nullable String pathOfFirst(Object value, DeserializationConfig config) {
         Found found = find(value);
-        return found == null ? null : found.path();
+        return found == null ? null : found.path().apply(config);
+    }
+
+    /** Does the same for the arguments of a record's canonical constructor. */
+    static @Nullable String pathOfFirst(Class<?> type, @Nullable Object[] arguments, DeserializationConfig config) {
+        List<String> names = Stream.of(type.getRecordComponents())
+                .map(RecordComponent::getName)
+                .toList();
+        if (names.size() != arguments.length) {
+            return null;
+        }
+        for (Component component : COMPONENTS.get(type)) {
+            Found found =
+                    findIn(arguments[names.indexOf(component.property().field().getName())], component);
+            if (found != null) {
+                return found.within(component.property()).path().apply(config);
+            }
+        }
+        return null;
     }
 
     private static @Nullable Found find(Object value) {
@@ -73,7 +116,7 @@ public final class Nulls {
         for (Component component : COMPONENTS.get(value.getClass())) {
             Found found = findIn(component.property().read(value), component);
             if (found != null) {
-                return found;
+                return found.within(component.property());
             }
         }
         return null;
@@ -83,27 +126,37 @@ public final class Nulls {
         if (part instanceof String || part instanceof Number) {
             return null; // testing the commonest values for the interfaces below would be slow
         }
-        Property property = component.property();
         if (part == null) {
-            return component.mayBeNull() ? null : new Found(property, property.name());
+            return component.mayBeNull() ? null : new Found(component.property(), config -> "");
         } else if (part instanceof Optional<?> optional) {
             return optional.isPresent() ? findIn(optional.get(), component) : null;
         } else if (part instanceof Collection<?> elements) {
             return findInAll(elements, component);
         } else if (part instanceof Map<?, ?> map) {
-            return findInAll(map.values(), component);
+            return findInValues(map, component);
         } else if (part instanceof Object[] array) {
             return findInAll(Arrays.asList(array), component);
         }
-        Found nested = find(part);
-        return nested == null ? null : new Found(nested.property(), property.name() + "." + nested.path());
+        return find(part);
     }
 
     private static @Nullable Found findInAll(Collection<?> elements, Component component) {
+        int index = 0;
         for (Object element : elements) {
             Found found = findIn(element, component);
             if (found != null) {
-                return found;
+                return element == null ? found : found.within("[" + index + "]");
+            }
+            index++;
+        }
+        return null;
+    }
+
+    private static @Nullable Found findInValues(Map<?, ?> map, Component component) {
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            Found found = findIn(entry.getValue(), component);
+            if (found != null) {
+                return entry.getValue() == null ? found : found.within(String.valueOf(entry.getKey()));
             }
         }
         return null;

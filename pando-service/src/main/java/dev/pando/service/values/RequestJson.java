@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.core.feature.FeatureLevel;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestJson {
     private final JsonType exact;
+
+    /** Rounds the decimals in a {@code JsonNode} to doubles, as release 0.6 does. */
+    private final JsonType rounding;
+
     private final JsonType original;
 
     /** Leaves out computed properties, but adds no field; null if both forms have the same properties. */
@@ -36,7 +41,9 @@ public final class RequestJson {
         ObjectMapper complete = JsonType.complete(type, own);
         FieldEncoding reduction =
                 new FieldEncoding(complete.constructType(request), complete, FieldEncoding.Added.NONE);
-        this.exact = JsonType.ofRequest(type, JsonType.exact(type, own));
+        ObjectMapper ordered = JsonType.exact(type, own);
+        this.rounding = JsonType.ofRequest(type, ordered);
+        this.exact = JsonType.ofRequest(type, ExactTrees.mapperFor(type, ordered));
         this.original = JsonType.ofRequest(type, complete);
         this.decodedSize = DecodedSize.of(type);
         this.reduced = reduction.changesAnything()
@@ -110,14 +117,20 @@ public final class RequestJson {
         }
     }
 
-    /** @param isExact false to decode as release 0.5 does */
-    public @Nullable Object decode(byte[] json, boolean isExact) {
-        return isExact ? exact.decodeInAnyOrder(json) : original.decode(json);
+    /** Decodes as all members do at a protocol level. */
+    public @Nullable Object decode(byte[] json, int protocolLevel) {
+        if (protocolLevel < FeatureLevel.SERVICE_OUTCOMES) {
+            return original.decode(json);
+        }
+        return (protocolLevel < FeatureLevel.EXACT_TREES ? rounding : exact).decodeInAnyOrder(json);
     }
 
-    /** @throws InvalidJsonException if JSON from outside the application is not a request of this type */
-    public Object decodeTyped(byte[] json) {
-        return typed().decode(json);
+    /**
+     * @param isRounded whether the members will round the decimals in a {@code JsonNode} to doubles
+     * @throws InvalidJsonException if JSON from outside the application is not a request of this type
+     */
+    public Object decodeTyped(byte[] json, boolean isRounded) {
+        return typed().decode(json, isRounded);
     }
 
     public ObjectNode schema(JsonSchemas schemas) {

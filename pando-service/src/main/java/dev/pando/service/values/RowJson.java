@@ -99,13 +99,13 @@ public final class RowJson<V> {
     /** @param limit receives the size of a large value while it is encoded, and throws if that is too much */
     public byte[] encode(V value, LongConsumer limit) {
         byte[] encoded = usual.encode(value, limit);
-        if (isCertain && triedValues.get() >= TRIED_VALUES) {
+        if (isCertain && triedValues.get() >= TRIED_VALUES && Reconstruction.succeeds(value)) {
             return encoded;
         }
-        ValueComparison.Difference difference = comparison.find(value, decode(encoded).value);
+        ValueComparison.Difference difference = comparison.find(value, readBack(encoded));
         if (difference != null) {
             encoded = full.encode(value, limit);
-            difference = comparison.find(value, decode(encoded).value);
+            difference = comparison.find(value, readBack(encoded));
         }
         if (difference != null) {
             throw new IllegalArgumentException(
@@ -115,8 +115,33 @@ public final class RowJson<V> {
         return encoded;
     }
 
+    private V readBack(byte[] encoded) {
+        try {
+            return decode(encoded).value;
+        } catch (UndecodableException e) {
+            throw new IllegalArgumentException(
+                    "Cannot store this " + type.getSimpleName() + ", because it could not be read back. " + e.reason(),
+                    e);
+        }
+    }
+
+    /** Returns a value as a read will return it. The application's own form of a field may leave out a part. */
+    public V asStored(V value, byte[] encoded) {
+        return isCertain ? value : decode(encoded).value;
+    }
+
+    /** Returns the names of a value's unknown fields that are neither computed nor declared as removed. */
+    public Set<String> unexplainedFieldsOf(Decoded<V> decoded) {
+        if (decoded.unknownFields.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> names = namesOf(difference(decoded.unknownFields, unknownFieldsOf(encodeKnown(decoded.value))));
+        names.removeAll(mappers.removedNames());
+        return names;
+    }
+
     /** Encodes a stored value again. Release 0.6 may have stored one that is not exact. */
-    private byte[] encodeKnown(V value) {
+    public byte[] encodeKnown(V value) {
         try {
             return encode(value);
         } catch (IllegalArgumentException e) {

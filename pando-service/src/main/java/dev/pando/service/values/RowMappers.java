@@ -53,25 +53,34 @@ record RowMappers(ObjectMapper usual, ObjectMapper full, Set<String> removedName
 
     /** A mapper that writes an enum or a boolean as a number must also read it. */
     private static void rejectGuesses(JavaType type, ObjectMapper mapper) {
-        boolean statesFormats = Types.partsWithFieldsOf(type).stream()
+        if (!mayWritePositions(type, mapper)) {
+            mapper.enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
+        }
+        if (!statesFormats(type) && !mapper.valueToTree(true).isNumber() && !writesFieldsAsNumbers(mapper)) {
+            mapper.coercionConfigFor(LogicalType.Boolean).setCoercion(CoercionInputShape.Integer, CoercionAction.Fail);
+        }
+        for (LogicalType scalar : List.of(LogicalType.Integer, LogicalType.Float, LogicalType.Boolean)) {
+            mapper.coercionConfigFor(scalar).setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail);
+        }
+    }
+
+    /** Returns whether a mapper may write an enum in a type as a number. */
+    static boolean mayWritePositions(JavaType type, ObjectMapper mapper) {
+        return statesFormats(type)
+                || Types.partsWithFieldsOf(type).stream()
+                        .filter(part -> part.isEnum() && part.getEnumConstants().length > 0)
+                        .anyMatch(part ->
+                                mapper.valueToTree(part.getEnumConstants()[0]).isNumber());
+    }
+
+    private static boolean statesFormats(JavaType type) {
+        return Types.partsWithFieldsOf(type).stream()
                 .filter(part -> !Types.isOfJdk(part))
                 .flatMap(part -> Stream.of(new Class<?>[] {part}, part.getDeclaredFields(), part.getDeclaredMethods()))
                 .<AnnotatedElement>flatMap(Stream::of)
                 .map(element -> element.getAnnotation(JsonFormat.class))
                 .anyMatch(format ->
                         format != null && (format.shape().isNumeric() || format.shape() == JsonFormat.Shape.ARRAY));
-        boolean writesPositions = Types.partsWithFieldsOf(type).stream()
-                .filter(part -> part.isEnum() && part.getEnumConstants().length > 0)
-                .anyMatch(part -> mapper.valueToTree(part.getEnumConstants()[0]).isNumber());
-        if (!statesFormats && !writesPositions) {
-            mapper.enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
-        }
-        if (!statesFormats && !mapper.valueToTree(true).isNumber() && !writesFieldsAsNumbers(mapper)) {
-            mapper.coercionConfigFor(LogicalType.Boolean).setCoercion(CoercionInputShape.Integer, CoercionAction.Fail);
-        }
-        for (LogicalType scalar : List.of(LogicalType.Integer, LogicalType.Float, LogicalType.Boolean)) {
-            mapper.coercionConfigFor(scalar).setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail);
-        }
     }
 
     private static boolean writesFieldsAsNumbers(ObjectMapper mapper) {
@@ -84,15 +93,10 @@ record RowMappers(ObjectMapper usual, ObjectMapper full, Set<String> removedName
     /** Kotlin reads an omitted property as its default value, so a {@code @JvmRecord} must not omit a null. */
     private static void writeNullsOfKotlinRecords(JavaType declared, ObjectMapper mapper) {
         for (Class<?> part : Types.partsOf(declared)) {
-            if (part.isRecord() && isOfKotlin(part)) {
+            if (part.isRecord() && Types.isOfKotlin(part)) {
                 mapper.configOverride(part).setInclude(WritingEverything.ALWAYS);
             }
         }
-    }
-
-    private static boolean isOfKotlin(Class<?> type) {
-        return Stream.of(type.getDeclaredAnnotations())
-                .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
     }
 
     /** Overrides each setting that leaves out a null, an empty value or a default. */

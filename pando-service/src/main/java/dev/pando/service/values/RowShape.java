@@ -1,5 +1,6 @@
 package dev.pando.service.values;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
 /**
  * The stored form of a table's value, or of one of its parts. A service records it as JSON. Immutable.
  *
- * @param kind {@link #OBJECT}, {@link #CASES}, {@link #LIST}, {@link #MAP}, {@link #ENUM}, {@link #ANY}, or the name of
+ * @param kind {@link #OBJECT}, {@link #CASES}, {@link #LIST}, {@link #SET}, {@link #MAP}, {@link #ENUM}, {@link #ANY}, or the name of
  *     a scalar's class
  * @param parts an object's fields, a sealed type's cases, an enum's constants, or a container's content
  * @param aliases further names under which this field is read
@@ -32,6 +33,7 @@ public record RowShape(
     static final String OBJECT = "object";
     static final String CASES = "cases";
     static final String LIST = "list";
+    static final String SET = "set";
     static final String MAP = "map";
     static final String ENUM = "enum";
 
@@ -49,6 +51,11 @@ public record RowShape(
 
     static RowShape of(String kind, Map<String, RowShape> parts) {
         return new RowShape(kind, new TreeMap<>(parts), new TreeSet<>(), new TreeSet<>(), /* isRequired= */ false);
+    }
+
+    @JsonIgnore
+    boolean isCollection() {
+        return kind.equals(LIST) || kind.equals(SET);
     }
 
     RowShape asField(Collection<String> otherNames, boolean hasNoAbsence) {

@@ -15,10 +15,12 @@ public final class ShapeChanges {
     /** Each type can hold every value of those before it in its list. */
     private static final List<List<String>> WIDENINGS = List.of(
             List.of("Byte", "Short", "Integer", "OptionalInt", "Long", "OptionalLong", "BigInteger", "BigDecimal"),
-            List.of("Float", "Double", "OptionalDouble"));
+            List.of("Float", "Double", "OptionalDouble"),
+            List.of(RowShape.SET, RowShape.LIST));
 
     private final List<String> unclearRenames = new ArrayList<>();
     private final Set<String> suspectPaths = new TreeSet<>();
+    private final Set<String> retypedPaths = new TreeSet<>();
     private final Set<String> droppedAliases = new TreeSet<>();
     private final Map<String, String> newNames = new TreeMap<>();
 
@@ -36,6 +38,11 @@ public final class ShapeChanges {
         return suspectPaths;
     }
 
+    /** Returns the suspect parts that may also lose data without failing. */
+    public Set<String> retypedPaths() {
+        return retypedPaths;
+    }
+
     /** Returns the names under which rows may still have a field that this release reads only under another. */
     public Set<String> droppedAliases() {
         return droppedAliases;
@@ -47,13 +54,16 @@ public final class ShapeChanges {
     }
 
     private void compare(String path, RowShape old, RowShape own) {
-        if (!old.kind().equals(own.kind())) {
-            if (!isWidening(old.kind(), own.kind())) {
-                suspectPaths.add(path);
+        boolean isSameKind = old.kind().equals(own.kind());
+        if (!isSameKind && !isWidening(old.kind(), own.kind())) {
+            suspectPaths.add(path);
+            if (!old.kind().equals(RowShape.ANY) && !own.kind().equals(RowShape.ANY)) {
+                retypedPaths.add(path);
             }
-        } else if (own.kind().equals(RowShape.OBJECT)) {
+        }
+        if (isSameKind && own.kind().equals(RowShape.OBJECT)) {
             compareFields(path, old, own);
-        } else {
+        } else if (isSameKind || (old.isCollection() && own.isCollection())) {
             old.parts()
                     .forEach((name, part) -> comparePart(path, part, own.parts().get(name)));
         }
@@ -110,7 +120,7 @@ public final class ShapeChanges {
         Stream.concat(Stream.of(oldName), old.aliases().stream())
                 .filter(known -> !known.equals(name) && !own.aliases().contains(known))
                 .forEach(droppedAliases::add);
-        if (!name.equals(oldName) && !old.aliases().contains(name)) {
+        if (!name.equals(oldName)) {
             newNames.put(name, oldName);
         }
         compare(path + "." + name, old, own);

@@ -16,7 +16,6 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,7 +67,8 @@ final class ShapeFinder {
         }
         if (type.isContainerType() && !type.hasRawClass(byte[].class) && !type.hasRawClass(char[].class)) {
             return RowShape.of(
-                    RowShape.LIST, Map.of("element", find(type.getContentType(), /* isCase= */ false, removed)));
+                    type.isTypeOrSubTypeOf(Set.class) ? RowShape.SET : RowShape.LIST,
+                    Map.of("element", find(type.getContentType(), /* isCase= */ false, removed)));
         }
         boolean isNew = enclosing.add(type);
         if (!isNew && !isCase) {
@@ -103,7 +103,7 @@ final class ShapeFinder {
             return RowShape.of(RowShape.ENUM, constants);
         }
         if (Types.isOfJdk(raw)) {
-            return RowShape.of(MethodType.methodType(raw).wrap().returnType().getSimpleName(), Map.of());
+            return RowShape.of(Types.boxed(raw).getSimpleName(), Map.of());
         }
         boolean hasFields = reader instanceof BeanDeserializerBase bean
                 && !bean.getValueInstantiator().canCreateUsingDelegate();

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.exc.StreamReadException;
@@ -19,12 +18,13 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,33 +56,51 @@ final class TypedJson {
     /** Reads all that a Java caller can write. */
     private static final JsonFactory UNLIMITED_PARSERS = JsonType.newFactory();
 
+    private final ObjectMapper mapper;
     private final ObjectReader lenient;
     private final ObjectReader reader;
 
     TypedJson(JsonType exact) {
         ObjectMapper checking = exact.mapper().copy().registerModule(Exponents.checkingText());
         this.lenient = JsonType.ofRequest(exact.type(), checking).reorderingReader();
-        this.reader = lenient.with(
-                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                        DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-                .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        this.mapper = checking.copy()
+                .registerModules(FittingNumbers.module(), MissingFields.module())
+                .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .configure(
+                        DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS,
+                        !RowMappers.mayWritePositions(exact.type(), checking))
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        this.reader = JsonType.ofRequest(exact.type(), mapper)
+                .reorderingReader()
+                .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
 
-    /** Decodes blank text as a request without fields. */
-    Object decode(byte[] json) {
+    /**
+     * Decodes blank text as a request without fields.
+     *
+     * @param isRounded see {@link RequestJson#decodeTyped}
+     */
+    Object decode(byte[] json, boolean isRounded) {
         checkExponentsOfNumbers(json); // without the quick test of the bytes, because Jackson also reads UTF-16
+        MissingFields.Unset unset = new MissingFields.Unset();
+        ObjectReader tracking = reader.withAttribute(MissingFields.Unset.class, unset);
         Object request;
         try (JsonParser parser = parserOf(json)) {
-            request = read(parser);
+            request = read(parser, isRounded ? tracking.withAttribute(ExactTrees.ONLY_DOUBLES, true) : tracking);
         } catch (IOException e) {
             throw new InvalidJsonException("", "The request is not JSON in UTF-8.", e);
         }
         if (request == null) {
             throw new InvalidJsonException("", "The request must be a JSON object, but is null.", null);
         }
-        String missing = Nulls.pathOfFirst(request);
+
+        String omitted = unset.first();
+        if (omitted != null) {
+            throw invalid(omitted, "is missing, and has no default", null);
+        }
+        String missing = Nulls.pathOfFirst(request, mapper.getDeserializationConfig());
         if (missing != null) {
-            throw invalid(missing, "is missing, is null or contains null", null);
+            throw invalid(missing, Nulls.PROBLEM, null);
         }
         return request;
     }
@@ -93,18 +111,18 @@ final class TypedJson {
         try {
             lenient.readValue(json);
         } catch (Exponents.OutOfRangeException e) {
-            throw invalid(pathOf(e), problemOf(e), e);
+            throw invalid(FieldPaths.of(e), problemOf(e), e);
         } catch (IOException e) {
             // Not a matter of exponents.
         }
     }
 
-    private static void checkExponentsOfNumbers(byte[] json) {
+    private void checkExponentsOfNumbers(byte[] json) {
         try (JsonParser parser = UNLIMITED_PARSERS.createParser(json)) {
             try {
                 Exponents.checkNumbers(parser);
             } catch (Exponents.OutOfRangeException e) {
-                throw invalid(pathOf(parser.getParsingContext()), problemOf(e), e);
+                throw invalid(FieldPaths.of(parser.getParsingContext()), problemOf(e), e);
             }
         } catch (IOException e) {
             // Decoding reports malformed JSON.
@@ -124,18 +142,17 @@ final class TypedJson {
         return true;
     }
 
-    private @Nullable Object read(JsonParser parser) throws IOException {
+    private @Nullable Object read(JsonParser parser, ObjectReader chosen) throws IOException {
         try {
-            Object request = reader.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .readValue(parser);
+            Object request = chosen.readValue(parser);
             if (parser.nextToken() != null) {
                 throw invalid("", "has more text after its end", null);
             }
             return request;
         } catch (JsonMappingException e) {
-            throw invalid(pathOf(e), problemOf(e), e);
+            throw invalid(FieldPaths.of(e), problemOf(e), e);
         } catch (JsonProcessingException e) {
-            throw invalid(pathOf(parser.getParsingContext()), syntaxProblemOf(e), e);
+            throw invalid(FieldPaths.of(parser.getParsingContext()), syntaxProblemOf(e), e);
         }
     }
 
@@ -144,9 +161,11 @@ final class TypedJson {
         return new InvalidJsonException(brief(field), subject + problem + (problem.endsWith(".") ? "" : "."), cause);
     }
 
-    private static String problemOf(JsonMappingException failure) {
+    private String problemOf(JsonMappingException failure) {
         Throwable cause = failure.getCause();
-        if (failure instanceof Exponents.OutOfRangeException) {
+        if (failure instanceof Exponents.OutOfRangeException
+                || failure instanceof FittingNumbers.MisfitException
+                || failure instanceof MissingFields.NullComponentException) {
             return failure.getOriginalMessage();
         }
         if (failure instanceof UnrecognizedPropertyException unknown) {
@@ -187,34 +206,14 @@ final class TypedJson {
         return "is not valid JSON" + place + ": " + brief(reason);
     }
 
-    private static String describe(Class<?> type) {
-        if (type.isEnum()) {
-            return "one of " + brief(Arrays.toString(type.getEnumConstants()));
+    private String describe(Class<?> type) {
+        if (!type.isEnum()) {
+            return ScalarSchemas.nounOf(type);
         }
-        return JsonSchemas.nounOf(type);
-    }
-
-    private static String pathOf(JsonMappingException failure) {
-        StringBuilder path = new StringBuilder();
-        failure.getPath().forEach(step -> append(path, step.getFieldName(), step.getIndex()));
-        return path.toString();
-    }
-
-    private static String pathOf(@Nullable JsonStreamContext context) {
-        if (context == null || context.inRoot()) {
-            return "";
-        }
-        StringBuilder path = new StringBuilder(pathOf(context.getParent()));
-        append(path, context.getCurrentName(), context.inArray() ? context.getCurrentIndex() : -1);
-        return path.toString();
-    }
-
-    private static void append(StringBuilder path, @Nullable String field, int index) {
-        if (field != null) {
-            path.append(path.isEmpty() ? "" : ".").append(field);
-        } else if (index >= 0) {
-            path.append('[').append(index).append(']');
-        }
+        List<String> names = Stream.of(type.getEnumConstants())
+                .map(constant -> mapper.valueToTree(constant).asText())
+                .toList();
+        return "one of " + brief(names.toString());
     }
 
     private static String brief(@Nullable String text) {

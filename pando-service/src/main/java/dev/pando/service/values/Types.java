@@ -3,6 +3,7 @@ package dev.pando.service.values;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -60,6 +61,15 @@ public final class Types {
         String name = coder.getClass().getName();
         return Stream.of("com.fasterxml.jackson.", "dev.pando.json.", Types.class.getPackageName() + ".")
                 .noneMatch(name::startsWith);
+    }
+
+    static boolean isOfKotlin(Class<?> type) {
+        return Stream.of(type.getDeclaredAnnotations())
+                .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
+    }
+
+    static Class<?> boxed(Class<?> type) {
+        return MethodType.methodType(type).wrap().returnType();
     }
 
     static boolean isOptional(Class<?> type) {

@@ -2,6 +2,7 @@ package dev.pando.service.values;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -11,9 +12,11 @@ public final class UndecodableException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
     private final String path;
+    private final String reason;
 
     UndecodableException(Class<?> type, IOException cause) {
-        super(messageOf(type, cause), cause);
+        super(reasonOf(type, cause) + " " + adviceFor(cause), cause);
+        this.reason = reasonOf(type, cause);
         this.path = pathOf(cause);
     }
 
@@ -32,9 +35,20 @@ public final class UndecodableException extends IllegalArgumentException {
                 .collect(Collectors.joining());
     }
 
-    private static String messageOf(Class<?> type, IOException cause) {
+    /** Returns the message without its advice for a changed type. */
+    String reason() {
+        return reason;
+    }
+
+    private static String reasonOf(Class<?> type, IOException cause) {
         String reason = cause instanceof JsonProcessingException json ? json.getOriginalMessage() : cause.getMessage();
-        return "Cannot decode " + type.getSimpleName() + pathOf(cause) + " from JSON: " + reason
-                + ". If that field's type has changed, restore it or widen it. To narrow it, add a field with a new name.";
+        return "Cannot decode " + type.getSimpleName() + pathOf(cause) + " from JSON: "
+                + String.valueOf(reason).replaceFirst("\\.?$", ".");
+    }
+
+    private static String adviceFor(IOException cause) {
+        return cause instanceof ValueInstantiationException
+                ? "Its constructor must accept the stored rows, so make an added field an Optional."
+                : "If that field's type has changed, restore it or widen it. To narrow it, add a field with a new name.";
     }
 }

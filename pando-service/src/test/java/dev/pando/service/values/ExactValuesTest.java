@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Calendar;
 import java.util.Comparator;
@@ -34,6 +35,7 @@ import java.util.TimeZone;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,5 +261,25 @@ final class ExactValuesTest {
 
         assertThat(copyOf(new Numbers(0, 0, (byte) 0, null, 0, 0, null, Size.LARGE, true), positional).size)
                 .isEqualTo(Size.LARGE);
+    }
+
+    record Basket(List<String> items) {
+        Basket {
+            if (items.size() > 1) {
+                throw new IllegalArgumentException("The basket is full.");
+            }
+        }
+    }
+
+    @Test
+    void listThatHasChangedSinceItsConstructorsCheckIsNeverStored() {
+        RowJson<Basket> json = new RowJson<>(Basket.class, JsonType.newMapper());
+        Basket basket = new Basket(new ArrayList<>(List.of("tea")));
+        IntStream.range(0, 100).forEach(times -> json.encode(basket));
+
+        basket.items.add("jam");
+
+        assertThatThrownBy(() -> json.encode(basket))
+                .hasMessageContainingAll("could not be read back", "The basket is full.");
     }
 }

@@ -111,8 +111,9 @@ final class JsonSchemasTest {
     }
 
     @Test
-    void propertyWithItsOwnFormatMayBeAnyJson() {
-        assertThat(text(propertiesOf(Formatted.class))).isEqualTo("{'id':{},'amount':{}}");
+    void idThatIsWrittenAsTextIsAString() {
+        assertThat(text(propertiesOf(Formatted.class)))
+                .isEqualTo("{'id':{'type':'string','examples':['0']},'amount':{'type':'string','examples':['0']}}");
     }
 
     @Test

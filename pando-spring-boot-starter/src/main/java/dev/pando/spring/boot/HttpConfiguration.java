@@ -9,7 +9,6 @@ import dev.pando.jdbc.PandoDriver;
 import dev.pando.service.Handlers;
 import dev.pando.service.Service;
 import dev.pando.transport.TlsOptions;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -53,7 +52,8 @@ class HttpConfiguration {
                         .equals(PandoDriver.service().name()))) {
             services.add(PandoDriver.service());
         }
-        HttpOptions options = withTokens(HttpServer.options().services(services.toArray(Service[]::new)), properties);
+        HttpOptions options =
+                withProperties(HttpServer.options().services(services.toArray(Service[]::new)), properties);
         TlsOptions tls = memberOptions.tls();
         if (tls != null) {
             options = options.tls(tls);
@@ -70,22 +70,31 @@ class HttpConfiguration {
         return new HttpServerStarter(context);
     }
 
-    private static HttpOptions withTokens(HttpOptions given, HttpProperties properties) {
+    private static HttpOptions withProperties(HttpOptions given, HttpProperties properties) {
         HttpOptions options = given;
         if (properties.tokenFile() != null) {
-            options = withFile("pando.http.token-file", properties.tokenFile(), options::tokenFile);
+            options = with("pando.http.token-file", properties.tokenFile(), options::tokenFile);
         }
         if (properties.readTokenFile() != null) {
-            options = withFile("pando.http.read-token-file", properties.readTokenFile(), options::readTokenFile);
+            options = with("pando.http.read-token-file", properties.readTokenFile(), options::readTokenFile);
+        }
+        if (properties.publicUrl() != null) {
+            options = with("pando.http.public-url", properties.publicUrl(), options::publicUrl);
+        }
+        if (properties.allowedOrigins() != null) {
+            options = with(
+                    "pando.http.allowed-origins",
+                    properties.allowedOrigins().toArray(String[]::new),
+                    options::allowedOrigins);
         }
         return options;
     }
 
-    private static HttpOptions withFile(String property, Path file, Function<Path, HttpOptions> setter) {
+    private static <T> HttpOptions with(String property, T value, Function<T, HttpOptions> setter) {
         try {
-            return setter.apply(file);
+            return setter.apply(value);
         } catch (IllegalArgumentException e) {
-            throw new InvalidConfigurationPropertyValueException(property, file, String.valueOf(e.getMessage()));
+            throw new InvalidConfigurationPropertyValueException(property, value, String.valueOf(e.getMessage()));
         }
     }
 

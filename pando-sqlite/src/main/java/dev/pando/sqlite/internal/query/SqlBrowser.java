@@ -43,7 +43,7 @@ final class SqlBrowser {
         try {
             confine();
             return switch (request.kind()) {
-                case TABLES -> query(TABLES, request.limit(), -1);
+                case TABLES -> query(TABLES, request.limit());
                 case ROWS -> rowsOf(request);
                 case SQL -> runStatement(request);
                 case FILE -> throw Browse.noFile();
@@ -59,7 +59,7 @@ final class SqlBrowser {
         link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, MAX_SQL_VALUE_BYTES);
         link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_COLUMN, MAX_SQL_COLUMNS);
         link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, MAX_PATTERN_BYTES);
-        return query(sql, request.limit(), -1);
+        return query(sql, request.limit());
     }
 
     private void confine() throws SQLException {
@@ -74,22 +74,13 @@ final class SqlBrowser {
     }
 
     private RowPage rowsOf(Browse request) throws SQLException {
-        if (!request.prefix().isEmpty()) {
-            throw new IllegalArgumentException("A table of SQLite has no prefixes. Select its rows with SQL.");
-        }
         List<String> tables = link.query(TABLES, row -> row.getString(1));
-        if (tables.stream().noneMatch(request.text()::equalsIgnoreCase)) {
-            throw new IllegalArgumentException(
-                    "The service has no such table. Its tables: " + String.join(", ", tables) + ".");
-        }
-        if (!request.after().matches("[0-9]{0,15}")) {
-            throw request.invalidPosition();
-        }
-        long offset = request.after().isEmpty() ? 0 : Long.parseLong(request.after());
-        return query(
-                "SELECT * FROM " + SqlText.quote(request.text()) + " LIMIT -1 OFFSET " + offset,
-                request.limit(),
-                offset);
+        String table = tables.stream()
+                .filter(request.text()::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "The service has no such table. Its tables: " + String.join(", ", tables) + "."));
+        return new TableRows(link, request, table).read();
     }
 
     /** The connection rejects writes by itself. This check also keeps out settings, and the driver's own commands. */
@@ -116,34 +107,42 @@ final class SqlBrowser {
                         + " Only the service's commands can change its data.");
     }
 
-    /** @param offset the number of rows on earlier pages; -1 if no page can follow */
-    private RowPage query(String sql, int limit, long offset) throws SQLException {
+    private RowPage query(String sql, int limit) throws SQLException {
         try (PreparedStatement statement = link.connection.prepareStatement(sql)) {
             boolean hasResult = statement.execute();
             if (!hasResult) {
                 throw onlyReads();
             }
-            return pageOf(statement.getResultSet(), limit, offset);
+            return pageOf(statement.getResultSet(), limit);
         }
     }
 
-    private RowPage pageOf(ResultSet rows, int limit, long offset) throws SQLException {
-        List<String> columns = new ArrayList<>();
-        for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
-            columns.add(rows.getMetaData().getColumnLabel(column));
-        }
-        RowPage page = new RowPage(columns, limit);
+    static RowPage pageOf(ResultSet rows, int limit) throws SQLException {
+        int columns = rows.getMetaData().getColumnCount();
+        RowPage page = new RowPage(labelsOf(rows, columns), limit);
         while (rows.next()) {
             if (page.isFull()) {
-                page.next(offset < 0 ? null : Long.toString(offset + page.size()));
+                page.next(null);
                 break;
             }
-            page.beginRow();
-            for (int column = 1; column <= columns.size(); column++) {
-                page.addCell(rows.getObject(column));
-            }
+            addRow(rows, columns, page);
         }
         return page;
+    }
+
+    static List<String> labelsOf(ResultSet rows, int columns) throws SQLException {
+        List<String> labels = new ArrayList<>();
+        for (int column = 1; column <= columns; column++) {
+            labels.add(rows.getMetaData().getColumnLabel(column));
+        }
+        return labels;
+    }
+
+    static void addRow(ResultSet rows, int columns, RowPage page) throws SQLException {
+        page.beginRow();
+        for (int column = 1; column <= columns; column++) {
+            page.addCell(rows.getObject(column));
+        }
     }
 
     /**

@@ -329,7 +329,7 @@ class RecordedWritesTest extends RecordedFixture {
             fails(db, "CREATE TABLE 'pando_local'.x (v)", "belongs to Pando");
             fails(db, "CREATE TRIGGER g AFTER INSERT ON t BEGIN DELETE FROM pando_records; END", "belongs to Pando");
             fails(db, insert("(SELECT * FROM pragma_page_count)"), "differs between members");
-            fails(db, "ATTACH ':memory:' AS x", "cannot run ATTACH");
+            fails(db, "ATTACH ':memory:' AS x", "does not allow ATTACH");
             fails(db, "SELECT * FROM pragma_optimize", "writes");
             fails(db, "EXPLAIN PRAGMA writable_schema = ON", "cannot explain");
             rows(db, "PRAGMA writable_schema = ON");

@@ -1,0 +1,53 @@
+package dev.pando.http.server;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+
+/** Lets the pages of declared origins call the services' commands and queries, through CORS. Thread-safe. */
+final class CrossOrigin {
+    private static final Pattern CALL = Pattern.compile("(/groups/[^/]+)?/services/[^/]+/(commands|queries)/[^/]+");
+    private static final String CACHED_SECONDS = "600";
+
+    private final Set<String> allowed;
+
+    CrossOrigin(Set<String> allowed) {
+        this.allowed = allowed;
+    }
+
+    static boolean isCall(Request request) {
+        return CALL.matcher(String.valueOf(request.getHttpURI().getPath())).matches();
+    }
+
+    boolean allows(Request request) {
+        String origin = request.getHeaders().get(HttpHeader.ORIGIN);
+        return origin != null && allowed.contains(origin) && isCall(request);
+    }
+
+    boolean isPreflight(Request request) {
+        return request.getMethod().equals("OPTIONS") && allows(request);
+    }
+
+    /** Also lets the page read an error. */
+    void addHeaders(Request request, Response response) {
+        if (!allows(request)) {
+            return;
+        }
+        HttpFields.Mutable headers = response.getHeaders();
+        headers.put("Access-Control-Allow-Origin", request.getHeaders().get(HttpHeader.ORIGIN));
+        headers.put("Access-Control-Expose-Headers", "ETag, Retry-After");
+        headers.put(HttpHeader.VARY, "Origin");
+        if (isPreflight(request)) {
+            headers.put("Access-Control-Allow-Methods", "POST");
+            headers.put(
+                    "Access-Control-Allow-Headers",
+                    Objects.requireNonNullElse(
+                            request.getHeaders().get("Access-Control-Request-Headers"), "Content-Type"));
+            headers.put("Access-Control-Max-Age", CACHED_SECONDS);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package dev.pando.service.values;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.Module;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.ArrayType;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a mapper reject a request's number that its field would change: 200 for a byte, 1e39 for a float, or 2 for a
+ * boolean. A fraction is rounded to the nearest float or double, because that is what those types mean.
+ */
+@SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
+final class FittingNumbers extends BeanDeserializerModifier {
+    private static final Set<Class<?>> SCALARS = Set.of(Byte.class, Float.class, Double.class, Boolean.class);
+    private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
+    private static final Pattern NOT_ZERO = Pattern.compile("[+-]?[0.]*[1-9].*");
+
+    /** A number does not fit its field. */
+    static final class MisfitException extends JsonMappingException {
+        MisfitException(@Nullable JsonParser in, String problem) {
+            super(in, problem);
+        }
+    }
+
+    static Module module() {
+        return new SimpleModule("pando-fitting-numbers").setDeserializerModifier(new FittingNumbers());
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
+        Class<?> type = Types.boxed(bean.getBeanClass());
+        boolean isChecked = SCALARS.contains(type) || type == Object.class || type == Number.class;
+        return isChecked && !Types.isOfApplication(usual) ? new Checked(usual, SCALARS.contains(type)) : usual;
+    }
+
+    /** Leaves out {@code byte[]}, whose elements are commonly written from 0 to 255. */
+    @Override
+    public JsonDeserializer<?> modifyArrayDeserializer(
+            DeserializationConfig config, ArrayType type, BeanDescription bean, JsonDeserializer<?> usual) {
+        boolean isChecked =
+                List.of(float[].class, double[].class, boolean[].class).contains(type.getRawClass());
+        return isChecked && !Types.isOfApplication(usual) ? new Elements(usual) : usual;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer usual) {
+        if (!SCALARS.contains(type.getRawClass()) || Types.isOfApplication(usual)) {
+            return usual;
+        }
+        return new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) throws IOException {
+                Object value = usual.deserializeKey(key, context);
+                check(key, value, context.getParser());
+                return value;
+            }
+        };
+    }
+
+    private static void check(String text, @Nullable Object value, JsonParser in) throws MisfitException {
+        boolean isInteger = INTEGER.matcher(text).matches();
+        if (value instanceof Boolean && isInteger && !text.equals("0") && !text.equals("1")) {
+            throw new MisfitException(in, "must be true or false");
+        }
+        if (value instanceof Byte small && isInteger && Integer.parseInt(text) != small) {
+            throw new MisfitException(in, "is out of range");
+        }
+        if (value instanceof Float || value instanceof Double) {
+            double real = ((Number) value).doubleValue();
+            if ((real == 0 || Double.isInfinite(real)) && NOT_ZERO.matcher(text).matches()) {
+                throw new MisfitException(in, "is out of range");
+            }
+            if (isInteger && !ExactNumbers.isSame(text, real, value.toString())) {
+                throw new MisfitException(in, "has more digits than its type can hold");
+            }
+        }
+    }
+
+    private static final class Checked extends DelegatingDeserializer {
+        private final boolean isScalar;
+
+        Checked(JsonDeserializer<?> usual, boolean isScalar) {
+            super(usual);
+            this.isScalar = isScalar;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
+            return new Checked(usual, isScalar);
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            if (!isScalar) {
+                return super.deserialize(in instanceof Untyped ? in : new Untyped(in), context);
+            }
+            String text = in.getText().strip();
+            Object value = super.deserialize(in, context);
+            check(text, value, in);
+            return value;
+        }
+    }
+
+    /** Where the type is {@code Object}, Jackson chooses a double without the caller's knowledge. */
+    private static final class Untyped extends JsonParserDelegate {
+        Untyped(JsonParser in) {
+            super(in);
+        }
+
+        @Override
+        public Number getNumberValue() throws IOException {
+            Number value = super.getNumberValue();
+            return value instanceof Double ? getDoubleValue() : value;
+        }
+
+        @Override
+        public double getDoubleValue() throws IOException {
+            String text = getText();
+            double value = super.getDoubleValue();
+            requireDouble(text, value, this);
+            return value;
+        }
+    }
+
+    static void requireDouble(String text, double value, JsonParser in) throws MisfitException {
+        if (!ExactNumbers.isSame(text, value, Double.toString(value))) {
+            throw new MisfitException(in, "has a number with more digits than a double can hold");
+        }
+    }
+
+    /** Reads an array of primitives through the deserializer of its elements. */
+    private static final class Elements extends DelegatingDeserializer {
+        Elements(JsonDeserializer<?> usual) {
+            super(usual);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
+            return new Elements(usual);
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            if (!in.isExpectedStartArrayToken()) {
+                return super.deserialize(in, context);
+            }
+            Class<?> element = handledType().getComponentType();
+            List<?> values = context.readValue(
+                    in, context.getTypeFactory().constructCollectionType(List.class, Types.boxed(element)));
+            Object array = Array.newInstance(element, values.size());
+            for (int i = 0; i < values.size(); i++) {
+                if (values.get(i) == null) {
+                    throw new MisfitException(in, "contains null");
+                }
+                Array.set(array, i, values.get(i));
+            }
+            return array;
+        }
+    }
+}

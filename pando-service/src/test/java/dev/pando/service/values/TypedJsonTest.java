@@ -1,0 +1,152 @@
+package dev.pando.service.values;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A request from outside means what it says, or fails with the name of its field. */
+final class TypedJsonTest {
+    static class Line {
+        long cents;
+        int count = 1;
+        boolean isGift = false;
+        String note;
+    }
+
+    static class Order {
+        @JsonAlias("no")
+        @JsonProperty("order-id")
+        int id;
+
+        List<Line> lines;
+    }
+
+    static class Preset {
+        int size;
+
+        Preset() {
+            reset();
+        }
+
+        private void reset() {
+            size = 3;
+        }
+    }
+
+    static class Flat {
+        @JsonUnwrapped(prefix = "first_")
+        Line first;
+    }
+
+    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+    record Labelled(String itemName, List<String> allLabels) {
+        Labelled {
+            allLabels = List.copyOf(allLabels);
+        }
+    }
+
+    record Shelf(List<Labelled> items, List<String> extras) {
+        Shelf {
+            extras = extras == null ? List.of() : extras;
+        }
+    }
+
+    enum Wrap {
+        @JsonProperty("gift-box")
+        GIFT_BOX
+    }
+
+    static class Numbers {
+        Byte level;
+        Float gain;
+        Double ratio;
+        Boolean on;
+        Map<Byte, String> names;
+        float[] gains;
+        byte[] bytes;
+        Object any;
+        Wrap wrap;
+    }
+
+    record Free(JsonNode data) {}
+
+    private static RequestJson jsonOf(String type) throws ClassNotFoundException {
+        return new RequestJson(Class.forName(TypedJsonTest.class.getName() + "$" + type), JsonType.newMapper());
+    }
+
+    private static byte[] bytesOf(String json) {
+        return json.replace('`', '"').getBytes(UTF_8);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        Line    | {}                                               | cents               | has no default
+        Order   | {`lines`: []}                                    | order-id            | has no default
+        Order   | {`no`: 1, `lines`: [{`cents`: 1}, {}]}           | lines[1].cents      | has no default
+        Order   | {`no`: 1, `lines`: [{`count`: 2}]}               | lines[0].cents      | has no default
+        Shelf   | {`items`: [{`item_name`: `a`}]}                  | items[0].all_labels | is missing
+        Shelf   | {`items`: [{`all_labels`: []}]}                  | items[0].item_name  | is missing
+        Labelled| {`item_name`: `a`, `all_labels`: [null]}         | all_labels          | contains null
+        Numbers | {`level`: 200}                                   | level               | out of range
+        Numbers | {`level`: `200`}                                 | level               | out of range
+        Numbers | {`names`: {`200`: `a`}}                          | names               | out of range
+        Numbers | {`gain`: 1e39}                                   | gain                | out of range
+        Numbers | {`gain`: 1e-60}                                  | gain                | out of range
+        Numbers | {`gains`: [1, 1e39]}                             | gains[1]            | out of range
+        Numbers | {`ratio`: 1e999}                                 | ratio               | out of range
+        Numbers | {`ratio`: 9007199254740993}                      | ratio               | more digits
+        Numbers | {`on`: 2}                                        | on                  | true or false
+        Numbers | {`any`: {`a`: [1.234567890123456789]}}           | any                 | more digits
+        Numbers | {`wrap`: `box`}                                  | wrap                | [gift-box]
+        """)
+    void requestThatWouldChangeNamesItsField(String type, String json, String field, String problem) {
+        assertThatThrownBy(() -> jsonOf(type).decodeTyped(bytesOf(json), false))
+                .hasMessageContaining(problem)
+                .isInstanceOfSatisfying(
+                        InvalidJsonException.class, e -> assertThat(e.field()).isEqualTo(field));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        Line    | {`cents`: 0}                       | {`cents`:0,`count`:1,`isGift`:false,`note`:null}
+        Preset  | {}                                 | {`size`:3}
+        Flat    | {`first_cents`: 5}                 | `first_cents`:5
+        Shelf   | {`items`: []}                      | `extras`:[]
+        Numbers | {`gain`: 0.30000000000000004}      | `gain`:0.3
+        Numbers | {`ratio`: 3.14159265358979323846}  | `ratio`:3.141592653589793
+        Numbers | {`on`: 1, `level`: -128}           | `on`:true
+        Numbers | {`bytes`: [200], `gains`: [0.0]}   | `bytes`:`yA==`
+        Numbers | {`any`: [19.90, 12345678901234567890]} | `any`:[19.9,12345678901234567890]
+        Free    | {`data`: [19.90, 1.234567890123456789]} | [19.90,1.234567890123456789]
+        """)
+    void requestWithAClearMeaningIsAccepted(String type, String json, String expected) throws Exception {
+        RequestJson request = jsonOf(type);
+
+        byte[] logged = request.encode(request.decodeTyped(bytesOf(json), false));
+
+        assertThat(request.encode(request.decode(logged, 6))).asString(UTF_8).contains(expected.replace('`', '"'));
+    }
+
+    @Test
+    void treeIsRoundedBelowLevelSixSoARequestThatWouldChangeIsRejected() throws Exception {
+        RequestJson request = jsonOf("Free");
+        byte[] precise = bytesOf("{`data`: 1.234567890123456789}");
+
+        assertThat(((Free) request.decode(precise, 5)).data.isDouble()).isTrue();
+        assertThatThrownBy(() -> request.decodeTyped(precise, true))
+                .hasMessageContaining("'data' has a number with more digits");
+        assertThat(request.decodeTyped(bytesOf("{`data`: 19.90}"), true)).isNotNull();
+    }
+}

@@ -1,0 +1,198 @@
+package dev.pando.sqlite.internal.query;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.service.store.Browse;
+import dev.pando.service.store.RowPage;
+import dev.pando.sqlite.internal.connection.Link;
+import dev.pando.sqlite.internal.sql.SqlText;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Reads one page of a table. A position holds a row's key, so changes between two pages make none skip or repeat a row. A
+ * view has no key, and its positions count rows. Runs on a query thread.
+ */
+final class TableRows {
+    private static final String KEYED = "k";
+
+    private final Link link;
+    private final Browse request;
+    private final String table;
+    private final List<String> conditions = new ArrayList<>();
+    private final List<Object> parameters = new ArrayList<>();
+
+    TableRows(Link link, Browse request, String table) {
+        this.link = link;
+        this.request = request;
+        this.table = table;
+    }
+
+    RowPage read() throws SQLException {
+        List<String> primaryKey = columns("WHERE pk > 0 ORDER BY pk");
+        List<String> order = orderOf(primaryKey);
+        restrictTo(primaryKey.isEmpty() ? order : primaryKey);
+        // Release 0.6 counts the rows of a table too.
+        boolean isCounted = order.isEmpty() || request.position().matches("[0-9]{1,15}");
+        return isCounted ? readCounted() : readKeyed(order);
+    }
+
+    private List<String> columns(String clauses) throws SQLException {
+        return link.query(
+                "SELECT name FROM pragma_table_xinfo(" + literal() + ") " + clauses,
+                row -> SqlText.quote(row.getString(1)));
+    }
+
+    private String literal() {
+        return "'" + table.replace("'", "''") + "'";
+    }
+
+    /** Returns the columns that tell the rows apart. A primary key beside a row id may hold nulls, and so does not. */
+    private List<String> orderOf(List<String> primaryKey) throws SQLException {
+        String kind = link.query(
+                        "SELECT iif(wr, 'keyed', type) FROM pragma_table_list(" + literal() + ")",
+                        row -> row.getString(1))
+                .get(0);
+        if (kind.equals("view")) {
+            return List.of();
+        }
+        if (kind.equals("keyed")) {
+            return primaryKey;
+        }
+        List<String> taken = columns("");
+        return Stream.of("rowid", "_rowid_", "oid")
+                .filter(alias -> taken.stream().noneMatch(SqlText.quote(alias)::equalsIgnoreCase))
+                .limit(1)
+                .toList();
+    }
+
+    /** As in tables, the last part of a prefix may be the start of a text. */
+    private void restrictTo(List<String> key) {
+        List<String> prefix = request.prefix();
+        if (prefix.size() > key.size()) {
+            throw new IllegalArgumentException(
+                    "The prefix has " + prefix.size() + " parts, but a key of '" + table + "' has " + key.size() + ".");
+        }
+        for (int i = 0; i < prefix.size(); i++) {
+            String text = prefix.get(i);
+            String column = key.get(i);
+            boolean isNumber = text.matches("0|-?[1-9][0-9]{0,17}");
+            parameters.add(text);
+            parameters.add(isNumber ? (Object) Long.valueOf(text) : text); // a column without a type converts nothing
+            if (i == prefix.size() - 1) {
+                conditions.add("(" + column + " IN (?, ?) OR (" + column + " >= ? AND " + column + " < ? AND typeof("
+                        + column + ") = 'text'))");
+                parameters.add(text);
+                parameters.add(text + Character.toString(Character.MAX_CODE_POINT));
+            } else {
+                conditions.add(column + " IN (?, ?)");
+            }
+        }
+    }
+
+    private PreparedStatement select(String columns, String rest) throws SQLException {
+        String where = conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions);
+        return link.connection.prepareStatement("SELECT " + columns + " FROM " + SqlText.quote(table) + where + rest);
+    }
+
+    private ResultSet run(PreparedStatement statement) throws SQLException {
+        for (int i = 0; i < parameters.size(); i++) {
+            statement.setObject(i + 1, parameters.get(i));
+        }
+        return statement.executeQuery();
+    }
+
+    private RowPage readCounted() throws SQLException {
+        if (!request.position().matches("[0-9]{0,15}")) {
+            throw request.invalidPosition();
+        }
+        long position = request.position().isEmpty() ? 0 : Long.parseLong(request.position());
+        long offset = request.isBackward() ? Math.max(0, position - request.limit()) : position;
+        long count = request.isBackward() ? position - offset : request.limit();
+        try (PreparedStatement statement = select("*", " LIMIT -1 OFFSET " + offset)) {
+            ResultSet rows = run(statement);
+            RowPage page = SqlBrowser.pageOf(rows, (int) count);
+            if (page.hasMore()) {
+                page.next(Long.toString(offset + page.size()));
+            }
+            if (offset > 0) {
+                page.previous(Long.toString(offset));
+            }
+            return page;
+        }
+    }
+
+    private RowPage readKeyed(List<String> order) throws SQLException {
+        String key = String.join(", ", order);
+        if (!request.position().isEmpty()) {
+            parameters.addAll(decode(order.size()));
+            conditions.add("(" + key + ") " + (request.isBackward() ? "<" : ">") + " ("
+                    + String.join(", ", Collections.nCopies(order.size(), "?")) + ")");
+        }
+        String direction = request.isBackward() ? " DESC" : "";
+        try (PreparedStatement statement =
+                select("*, " + key, " ORDER BY " + String.join(direction + ", ", order) + direction)) {
+            ResultSet rows = run(statement);
+            int columns = rows.getMetaData().getColumnCount() - order.size();
+            RowPage page = new RowPage(SqlBrowser.labelsOf(rows, columns), request.limit());
+            List<String> positions = new ArrayList<>();
+            boolean hasRow = rows.next();
+            for (; hasRow && !page.isFull(); hasRow = rows.next()) {
+                SqlBrowser.addRow(rows, columns, page);
+                positions.add(encode(rows, columns + 1));
+            }
+            if (!positions.isEmpty()) {
+                page.link(request, positions.get(0), positions.get(positions.size() - 1), hasRow);
+            }
+            return page;
+        }
+    }
+
+    /** Encodes the current row's columns from one on. */
+    private static String encode(ResultSet rows, int first) throws SQLException {
+        List<String> parts = new ArrayList<>();
+        for (int column = first; column <= rows.getMetaData().getColumnCount(); column++) {
+            Object value = rows.getObject(column);
+            Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+            if (value instanceof byte[] blob) {
+                parts.add("b" + base64.encodeToString(blob));
+            } else if (value instanceof String text) {
+                parts.add("t" + base64.encodeToString(text.getBytes(UTF_8)));
+            } else if (value instanceof Double real) {
+                parts.add("r" + Double.doubleToLongBits(real));
+            } else {
+                parts.add("i" + value);
+            }
+        }
+        return KEYED + String.join(".", parts);
+    }
+
+    private List<Object> decode(int size) {
+        String[] parts = request.position().substring(KEYED.length()).split("\\.", -1);
+        if (!request.position().startsWith(KEYED) || parts.length != size) {
+            throw request.invalidPosition();
+        }
+        try {
+            return Stream.of(parts).map(TableRows::decodePart).toList();
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw request.invalidPosition();
+        }
+    }
+
+    private static Object decodePart(String part) {
+        String content = part.substring(1);
+        return switch (part.charAt(0)) {
+            case 'b' -> Base64.getUrlDecoder().decode(content);
+            case 't' -> new String(Base64.getUrlDecoder().decode(content), UTF_8);
+            case 'r' -> Double.longBitsToDouble(Long.parseLong(content));
+            case 'i' -> Long.parseLong(content);
+            default -> throw new IllegalArgumentException("The type of the part is unknown.");
+        };
+    }
+}
