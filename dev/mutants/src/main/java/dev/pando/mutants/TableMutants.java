@@ -57,9 +57,36 @@ final class TableMutants {
             Mutant.of(
                     "tables-failed-row-is-never-retried",
                     "A leader passes over a failed row until its leadership ends.",
-                    SERVICE.edit("DeadlineEvaluator", "if (failedRow == null || dueMs <= nowMs) {", "if (true) {")),
+                    SERVICE.edit(
+                            "DeadlineEvaluator",
+                            "if (failedRow == null || (dueMs <= nowMs && !isRetryStarved)) {",
+                            "if (true) {")),
             Mutant.of(
                     "tables-instant-is-handled-early",
                     "A deadline's handler receives a time before its deadline.",
-                    SERVICE.edit("StoredAgenda", "time.plusMillis(1).minusNanos(1)", "time")));
+                    SERVICE.edit("agenda/StoredAgenda", "time.plusMillis(1).minusNanos(1)", "time")),
+            Mutant.of(
+                    "index-keeps-the-old-entry",
+                    "An update leaves the entry of the previous value.",
+                    SERVICE.edit("EntryChanges", "if (old != null) {", "if (false) {")),
+            Mutant.of(
+                    "index-is-not-unique",
+                    "Two rows get the same key in a unique index.",
+                    SERVICE.edit("EntryChanges", "requireUnique(index, prefix);", "")),
+            Mutant.of(
+                    "index-is-read-while-incomplete",
+                    "A scan misses the rows that the build has not reached.",
+                    SERVICE.edit("TableReader", "if (current.isComplete()) {", "if (true) {")),
+            Mutant.of(
+                    "outbox-delivers-a-renamed-field-as-zero",
+                    "A waiting message loses a field that a release has renamed.",
+                    SERVICE.edit("OutboxRoute", "if (!unknown.isEmpty()) {", "if (false) {")),
+            Mutant.of(
+                    "tables-release-may-lose-data",
+                    "A release whose set drops the duplicates of a stored list becomes ready.",
+                    SERVICE.edit("TableFit", "if (lost != null) {", "if (false) {")),
+            Mutant.of(
+                    "request-may-omit-a-primitive",
+                    "A request without a price sets it to 0.",
+                    SERVICE.edit("values/TypedJson", "if (omitted != null) {", "if (false) {")));
 }
