@@ -38,7 +38,7 @@ final class GeneratedRecords {
             @JsonSubTypes({@JsonSubTypes.Type(Cash.class), @JsonSubTypes.Type(value = Card.class, name = "card")})
             sealed interface Payment {}
             record Cash(int cents) implements Payment {}
-            record Card(OffsetDateTime paid) implements Payment {}
+            record Card(UUID number) implements Payment {}
             @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
             @JsonSubTypes(@JsonSubTypes.Type(Dog.class))
             public static class Pet { public int age; }
@@ -109,7 +109,7 @@ final class GeneratedRecords {
     private Part annotated() {
         String asText = "@JsonFormat(shape = JsonFormat.Shape.STRING)";
         String id = random.nextLong() + "L";
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
             case 0 -> new Part(asText, "long", id);
             case 1 -> new Part(asText, "List<Long>", "List.of(" + id + ")");
             case 2 -> new Part(asText, "Optional<Long>", oneOf("Optional.empty()", "Optional.of(" + id + ")"));
@@ -121,6 +121,7 @@ final class GeneratedRecords {
                         "Map<String, Long>",
                         "Map.of(\"a\", " + id + ")");
             case 6 -> new Part("@JsonFormat(shape = JsonFormat.Shape.NUMBER)", "Size", "Size.LARGE");
+            case 7 -> new Part(asText, "long[]", "new long[] {" + id + "}");
             default -> new Part("@JsonFormat(pattern = \"dd.MM.yyyy\")", "Date", "new Date(0)");
         };
     }
@@ -178,7 +179,7 @@ final class GeneratedRecords {
                 new Part("OptionalInt", oneOf("OptionalInt.empty()", "OptionalInt.of(1)")),
                 new Part("Size", oneOf("Size.SMALL", "Size.LARGE")),
                 new Part("Code", "new Code(7)"),
-                new Part("Payment", oneOf("new Cash(1)", "new Card(" + time + ")")),
+                new Part("Payment", oneOf("new Cash(1)", "new Card(new UUID(1, 2))")),
                 new Part("Pet", oneOf("new Pet()", "new Dog()")),
                 new Part("Home", "new Home()"),
                 new Part("Point", "new Point()"));

@@ -6,6 +6,7 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.jdbc.internal.connection.Database;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSetMetaData;
@@ -59,6 +60,19 @@ final class ConnectionSettingsTest {
         assertThat(rows(other, "PRAGMA busy_timeout = 10")).isEqualTo("10");
         failsWith("40001", () -> rows(other, "BEGIN EXCLUSIVE"));
         assertThatThrownBy(() -> rows(other, "COMMIT")).hasMessageContaining("no transaction is active");
+    }
+
+    @Test
+    void connectionThatKeepsTheLockHoldsItBetweenItsTransactions() throws Exception {
+        db.setClientInfo(Database.KEEP_LOCK, "true");
+        elsewhere(() -> rows(db, "INSERT INTO t VALUES (1)")).get();
+        rows(other, "PRAGMA busy_timeout = 10");
+
+        failsWith("40001", () -> rows(other, "DELETE FROM t"));
+        db.setClientInfo(Database.KEEP_LOCK, "false");
+
+        assertThat(rows(other, "PRAGMA busy_timeout = 3600000", "DELETE FROM t RETURNING v"))
+                .isEqualTo("1");
     }
 
     @Test

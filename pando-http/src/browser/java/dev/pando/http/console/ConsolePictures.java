@@ -96,6 +96,9 @@ final class ConsolePictures {
             Page page = chromium.open(served.server.uri().toString(), WIDTH, 3 * HEIGHT, ColorScheme.LIGHT);
             page.getByText("Show tables").click();
             page.locator("#data table").waitFor();
+            page.locator("#call textarea").fill("{\"account\": \"ann\"}");
+            page.locator("#call button").click();
+            page.locator("#call output").getByText("100").waitFor();
             page.mouse().move(0, 0);
             BoundingBox first = Objects.requireNonNull(page.locator("#service").boundingBox());
             BoundingBox last = Objects.requireNonNull(page.locator("#data").boundingBox());

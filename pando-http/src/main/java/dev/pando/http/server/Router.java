@@ -233,6 +233,8 @@ public final class Router extends Handler.Abstract.NonBlocking {
         }
         String allowed = routes.stream()
                 .filter(route -> route.matches(path))
+                .filter(route ->
+                        !route.prefix().equals("/") || !route.hasParameter()) // the console's files match any path
                 .flatMap(route -> route.methods().stream())
                 .distinct()
                 .collect(Collectors.joining(", "));

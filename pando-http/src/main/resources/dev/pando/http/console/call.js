@@ -7,6 +7,7 @@ import { printable, printableLines } from "./payload.js";
 import { pick } from "./picker.js";
 
 const SHOWN_CHARACTERS = 100_000;
+const MAX_ROWS = 16;
 const CONFIRMED_CHARACTERS = 1_000;
 
 export class CallForm {
@@ -54,7 +55,9 @@ export class CallForm {
     }
     this.#selected = this.#requests.find((request) => request.name === name);
     this.#latest = null;
-    this.#form.elements.json.value = indented(this.#selected.example);
+    const editor = this.#form.elements.json;
+    editor.value = indented(this.#selected.example);
+    editor.rows = Math.min(MAX_ROWS, editor.value.split("\n").length + 1);
     say(this.#form.querySelector("button"), this.#selected.kind === "query" ? "Run query" : "Run command …");
     this.#show("", false);
   }

@@ -32,9 +32,10 @@ final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
         this.type = type;
     }
 
-    /** Returns a mapper that reads the trees in a type exactly. It is the given one if the type has none. */
+    /** Returns a mapper that reads the trees in a type exactly. It is the given one if the type cannot have any. */
     static ObjectMapper mapperFor(JavaType type, ObjectMapper mapper) {
-        if (Types.partsWithFieldsOf(type).stream().noneMatch(JsonNode.class::isAssignableFrom)) {
+        if (Types.partsWithFieldsOf(type).stream()
+                .noneMatch(part -> JsonNode.class.isAssignableFrom(part) || Types.isOpen(part))) {
             return mapper;
         }
         SimpleModule module = new SimpleModule("pando-exact-trees");
@@ -74,8 +75,13 @@ final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
             return array;
         }
         if (in.isExpectedStartObjectToken()) {
+            in.nextToken();
+        }
+        if (in.hasToken(JsonToken.FIELD_NAME)
+                || in.hasToken(JsonToken.END_OBJECT)) { // a creator's caller has opened it
             ObjectNode object = NODES.objectNode();
-            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            for (; in.hasToken(JsonToken.FIELD_NAME); in.nextToken()) {
+                String name = in.currentName();
                 in.nextToken();
                 object.set(name, read(in, context));
             }

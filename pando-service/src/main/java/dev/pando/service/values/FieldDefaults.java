@@ -3,80 +3,105 @@ package dev.pando.service.values;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Field;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the fields to which a class gives a default. Reflection cannot tell {@code int discount = 0;} from
- * {@code int cents;}, so this class reads the constructor in the class file. Not thread-safe.
+ * {@code int cents;}, so this class reads the constructors in the class files. Not thread-safe.
  */
 final class FieldDefaults {
     // From the JVM Specification, sections 4.4 and 6.5.
     private static final int TEXT = 1;
     private static final int FIELD = 9;
+    private static final int METHOD = 10;
     private static final int NAME_AND_TYPE = 12;
-    private static final byte PUT_FIELD = (byte) 0xb5;
+    private static final int PUT_FIELD = 0xb5;
+    private static final int LAST_INVOKE = 0xb8;
 
     /** The bytes that follow each tag in the constant pool. */
     private static final int[] ENTRY_BYTES = {0, 0, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2};
 
-    private static final ClassValue<Set<String>> UNASSIGNED = new ClassValue<>() {
-        @Override
-        protected Set<String> computeValue(Class<?> type) {
-            return unassignedFieldsOf(type);
-        }
-    };
+    private static final String CONSTRUCTOR = "<init>";
 
-    private final DataInputStream in;
+    /** For each method of the class and its superclasses, the fields that it sets and the methods that it calls. */
+    private final Map<Symbol, Set<Symbol>> uses = new HashMap<>();
+
+    // The constant pool of the current class file.
     private final Map<Integer, String> texts = new HashMap<>();
+    private final Map<Integer, Integer> namesAndTypes = new HashMap<>();
+    private final Map<Integer, Integer> members = new HashMap<>();
 
-    /** For a field's entry, the index of its name and type. For that entry, the index of the name. */
-    private final Map<Integer, Integer> links = new HashMap<>();
+    private record Symbol(String name, String descriptor) {}
 
-    private final Set<String> assigned = new HashSet<>();
+    private FieldDefaults() {}
 
-    private FieldDefaults(InputStream classFile) {
-        this.in = new DataInputStream(classFile);
-    }
-
-    /** Returns whether a field is primitive, and its class's constructor without parameters provably leaves it alone. */
-    static boolean lacksDefault(Field field) {
-        return field.getType().isPrimitive()
-                && UNASSIGNED.get(field.getDeclaringClass()).contains(field.getName());
-    }
-
-    /** Kotlin requires a default, but leaves a zero out of the class file. */
-    private static Set<String> unassignedFieldsOf(Class<?> type) {
-        try (InputStream classFile =
-                type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            if (classFile == null || Types.isOfKotlin(type)) {
-                return Set.of();
+    /**
+     * Returns the primitive fields that creating an instance provably leaves alone. Kotlin requires a default, but
+     * leaves a zero out of the class file.
+     *
+     * @param hasArguments false if the constructor without parameters creates the instance
+     */
+    static List<Property> lackingIn(Class<?> type, boolean hasArguments) {
+        List<Property> primitives = Property.readableOf(type).stream()
+                .filter(field -> field.type().isPrimitive())
+                .toList();
+        if (primitives.isEmpty() || Types.isOfKotlin(type)) {
+            return List.of();
+        }
+        FieldDefaults defaults = new FieldDefaults();
+        try {
+            for (Class<?> level = type; level != null && !Types.isOfJdk(level); level = level.getSuperclass()) {
+                defaults.read(level);
             }
-            Set<String> names = new HashSet<>();
-            for (Field field : type.getDeclaredFields()) {
-                names.add(field.getName());
-            }
-            names.removeAll(new FieldDefaults(classFile).findAssigned());
-            return names;
         } catch (IOException e) {
-            return Set.of();
+            return List.of();
+        }
+        Set<Symbol> reached = defaults.reachedByConstructors(hasArguments);
+        return primitives.stream()
+                .filter(field -> !reached.contains(new Symbol(
+                        field.field().getName(), field.field().getType().descriptorString())))
+                .toList();
+    }
+
+    private Set<Symbol> reachedByConstructors(boolean hasArguments) {
+        Set<Symbol> reached = new HashSet<>();
+        Deque<Symbol> open = uses.keySet().stream()
+                .filter(method -> method.name.equals(CONSTRUCTOR) && (hasArguments || method.descriptor.equals("()V")))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        while (!open.isEmpty()) {
+            Symbol next = open.remove();
+            boolean isNew = reached.add(next);
+            if (isNew) {
+                open.addAll(uses.getOrDefault(next, Set.of()));
+            }
+        }
+        return reached;
+    }
+
+    private void read(Class<?> type) throws IOException {
+        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+            if (file == null) {
+                throw new IOException(type + " has no class file.");
+            }
+            DataInputStream in = new DataInputStream(file);
+            in.skipNBytes(8); // the magic number and the version
+            readConstants(in);
+            in.skipNBytes(6); // the flags, the class and its superclass
+            in.skipNBytes(2L * in.readUnsignedShort()); // the interfaces
+            readMembers(in); // the fields
+            readMembers(in); // the methods
         }
     }
 
-    private Set<String> findAssigned() throws IOException {
-        in.skipNBytes(8); // the magic number and the version
-        readConstants();
-        in.skipNBytes(6); // the flags, the class and its superclass
-        in.skipNBytes(2L * in.readUnsignedShort()); // the interfaces
-        readMembers(); // the fields
-        readMembers(); // the methods
-        return assigned;
-    }
-
-    private void readConstants() throws IOException {
+    private void readConstants(DataInputStream in) throws IOException {
+        members.clear();
         int count = in.readUnsignedShort();
         int index = 1;
         while (index < count) {
@@ -86,35 +111,40 @@ final class FieldDefaults {
             }
             switch (tag) {
                 case TEXT -> texts.put(index, in.readUTF());
-                case FIELD -> links.put(index, in.readInt() & 0xffff);
-                case NAME_AND_TYPE -> links.put(index, in.readInt() >>> 16);
+                case FIELD, METHOD -> members.put(index, in.readInt() & 0xffff);
+                case NAME_AND_TYPE -> namesAndTypes.put(index, in.readInt());
                 default -> in.skipNBytes(ENTRY_BYTES[tag]);
             }
             index += ENTRY_BYTES[tag] == 8 ? 2 : 1;
         }
     }
 
-    private void readMembers() throws IOException {
-        for (int members = in.readUnsignedShort(); members > 0; members--) {
+    /** @param indexes those of a name and of a descriptor, in two bytes each */
+    private Symbol symbolOf(int indexes) {
+        return new Symbol(texts.getOrDefault(indexes >>> 16, ""), texts.getOrDefault(indexes & 0xffff, ""));
+    }
+
+    private void readMembers(DataInputStream in) throws IOException {
+        for (int count = in.readUnsignedShort(); count > 0; count--) {
             in.skipNBytes(2); // the flags
-            String name = texts.get(in.readUnsignedShort());
-            String signature = texts.get(in.readUnsignedShort());
+            Symbol member = symbolOf(in.readInt());
             for (int attributes = in.readUnsignedShort(); attributes > 0; attributes--) {
                 String attribute = texts.get(in.readUnsignedShort());
                 byte[] content = in.readNBytes(in.readInt());
-                if ("<init>".equals(name) && "()V".equals(signature) && "Code".equals(attribute)) {
-                    addAssigned(content);
+                if ("Code".equals(attribute)) {
+                    addUses(content, uses.computeIfAbsent(member, first -> new HashSet<>()));
                 }
             }
         }
     }
 
-    /** An operand can look like the instruction. A field then counts as having a default, which rejects nothing. */
-    private void addAssigned(byte[] code) {
+    /** An operand can look like an instruction. A field may then count as having a default, which rejects nothing. */
+    private void addUses(byte[] code, Set<Symbol> used) {
         for (int i = 0; i + 2 < code.length; i++) {
-            if (code[i] == PUT_FIELD) {
-                int field = (code[i + 1] & 0xff) << 8 | (code[i + 2] & 0xff);
-                assigned.add(texts.getOrDefault(links.getOrDefault(links.getOrDefault(field, 0), 0), ""));
+            int instruction = code[i] & 0xff;
+            Integer member = members.get((code[i + 1] & 0xff) << 8 | (code[i + 2] & 0xff));
+            if (instruction >= PUT_FIELD && instruction <= LAST_INVOKE && member != null) {
+                used.add(symbolOf(namesAndTypes.getOrDefault(member, 0)));
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.pando.service.values;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -16,6 +17,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.ArrayType;
 import java.io.IOException;
 import java.lang.reflect.Array;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -61,17 +63,34 @@ final class FittingNumbers extends BeanDeserializerModifier {
 
     @Override
     public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer usual) {
-        if (!SCALARS.contains(type.getRawClass()) || Types.isOfApplication(usual)) {
+        if (type.hasRawClass(String.class)
+                || type.isJavaLangObject()
+                || !Types.isScalar(type.getRawClass())
+                || Types.isOfApplication(usual)) {
             return usual;
         }
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) throws IOException {
                 Object value = usual.deserializeKey(key, context);
-                check(key, value, context.getParser());
+                JsonParser in = context.getParser();
+                check(key, value, in);
+                requireNew(value, in.getParsingContext(), in);
                 return value;
             }
         };
+    }
+
+    private record Keys(Set<Object> seen) {}
+
+    /** Two texts, such as 1 and 01, may give one key. The parser's context of an object holds its keys. */
+    private static void requireNew(Object key, JsonStreamContext object, JsonParser in) throws MisfitException {
+        Keys keys = object.getCurrentValue() instanceof Keys known ? known : new Keys(new HashSet<>());
+        object.setCurrentValue(keys);
+        boolean isNew = keys.seen.add(key);
+        if (!isNew) {
+            throw new MisfitException(in, "has the key " + key + " twice");
+        }
     }
 
     private static void check(String text, @Nullable Object value, JsonParser in) throws MisfitException {

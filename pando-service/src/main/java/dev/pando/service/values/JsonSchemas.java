@@ -227,7 +227,10 @@ public final class JsonSchemas {
     }
 
     private ObjectNode ofArray(JavaType type, Place place) throws JsonMappingException {
-        ObjectNode items = ofContent(type.getContentType(), place);
+        JavaType element = type.getContentType();
+        // Jackson writes the elements of a primitive array itself, whatever serializer or format their type has.
+        ObjectNode items =
+                element.isPrimitive() ? ScalarSchemas.ofPlain(element.getRawClass()) : ofContent(element, place);
         ObjectNode array = typed("array").set("items", items);
         JsonFormat.Value format = place.property == null
                 ? JsonFormat.Value.empty()
@@ -467,9 +470,10 @@ public final class JsonSchemas {
         if (owner.isRecordType()) {
             return !Types.isOptional(writer.getType().getRawClass());
         }
-        return bean.findProperties().stream()
-                .anyMatch(property -> property.getName().equals(writer.getName())
-                        && MissingFields.requiredFieldOf(bean, property) != null);
+        return writer.getType().isPrimitive()
+                && MissingFields.requiredFieldsOf(
+                                bean, config, /* hasArguments= */ bean.findDefaultConstructor() == null)
+                        .containsKey(writer.getName());
     }
 
     /** Returns whether a mapper may leave out even a primitive. */

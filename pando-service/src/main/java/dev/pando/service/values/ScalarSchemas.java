@@ -132,6 +132,10 @@ final class ScalarSchemas {
         }
     }
 
+    static ObjectNode ofPlain(Class<?> type) {
+        return of(type, (sample, out) -> out.writeObject(sample));
+    }
+
     private static List<JsonNode> write(List<?> samples, Writer writer) throws IOException {
         List<JsonNode> written = new ArrayList<>();
         for (Object sample : samples) {
@@ -163,6 +167,9 @@ final class ScalarSchemas {
             types.remove("integer");
         }
         ObjectNode schema = NODES.objectNode();
+        if (written.stream().anyMatch(JsonNode::isMissingNode)) { // an empty text was written as a raw value
+            return schema;
+        }
         if (types.size() > 1) {
             types.forEach(schema.putArray("type")::add);
             return schema;

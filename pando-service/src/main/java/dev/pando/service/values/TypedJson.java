@@ -2,6 +2,7 @@ package dev.pando.service.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
@@ -18,6 +19,7 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import java.io.IOException;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,15 +66,22 @@ final class TypedJson {
         ObjectMapper checking = exact.mapper().copy().registerModule(Exponents.checkingText());
         this.lenient = JsonType.ofRequest(exact.type(), checking).reorderingReader();
         this.mapper = checking.copy()
-                .registerModules(FittingNumbers.module(), MissingFields.module())
+                .registerModules(FittingNumbers.module(), MissingFields.moduleFor(exact.type()))
                 .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                 .configure(
                         DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS,
                         !RowMappers.mayWritePositions(exact.type(), checking))
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        rejectImpossibleDates(mapper);
         this.reader = JsonType.ofRequest(exact.type(), mapper)
                 .reorderingReader()
                 .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    }
+
+    /** Jackson would read 31 February as a {@link Date} in March. */
+    private static void rejectImpossibleDates(ObjectMapper mapper) {
+        JsonFormat.Value format = mapper.getDeserializationConfig().getDefaultPropertyFormat(Date.class);
+        mapper.configOverride(Date.class).setFormat(format.withLenient(false));
     }
 
     /**
@@ -82,11 +91,12 @@ final class TypedJson {
      */
     Object decode(byte[] json, boolean isRounded) {
         checkExponentsOfNumbers(json); // without the quick test of the bytes, because Jackson also reads UTF-16
-        MissingFields.Unset unset = new MissingFields.Unset();
-        ObjectReader tracking = reader.withAttribute(MissingFields.Unset.class, unset);
         Object request;
-        try (JsonParser parser = parserOf(json)) {
-            request = read(parser, isRounded ? tracking.withAttribute(ExactTrees.ONLY_DOUBLES, true) : tracking);
+        String omitted;
+        try (JsonParser parser = parserOf(json);
+                MissingFields.Unset unset = MissingFields.Unset.begin()) {
+            request = read(parser, isRounded ? reader.withAttribute(ExactTrees.ONLY_DOUBLES, true) : reader);
+            omitted = unset.first();
         } catch (IOException e) {
             throw new InvalidJsonException("", "The request is not JSON in UTF-8.", e);
         }
@@ -94,7 +104,6 @@ final class TypedJson {
             throw new InvalidJsonException("", "The request must be a JSON object, but is null.", null);
         }
 
-        String omitted = unset.first();
         if (omitted != null) {
             throw invalid(omitted, "is missing, and has no default", null);
         }

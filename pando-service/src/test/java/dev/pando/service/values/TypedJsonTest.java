@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -41,9 +45,43 @@ final class TypedJsonTest {
         }
 
         private void reset() {
-            size = 3;
+            size = 0;
         }
     }
+
+    static class Delegating {
+        int size;
+
+        Delegating() {
+            this(0);
+        }
+
+        private Delegating(int size) {
+            this.size = size;
+        }
+    }
+
+    static class Mixed {
+        final String item;
+        long cents;
+
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        int version;
+
+        @JsonCreator
+        Mixed(@JsonProperty("item") String item) {
+            this.item = item;
+        }
+    }
+
+    record Partial(@JsonIgnoreProperties("cents") Line line) {}
+
+    record Wrapped(@JsonValue JsonNode tree) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Wrapped {}
+    }
+
+    record Boxed(Wrapped box) {}
 
     static class Flat {
         @JsonUnwrapped(prefix = "first_")
@@ -78,6 +116,7 @@ final class TypedJsonTest {
         byte[] bytes;
         Object any;
         Wrap wrap;
+        Date day;
     }
 
     record Free(JsonNode data) {}
@@ -99,6 +138,9 @@ final class TypedJsonTest {
         Shelf   | {`items`: [{`item_name`: `a`}]}                  | items[0].all_labels | is missing
         Shelf   | {`items`: [{`all_labels`: []}]}                  | items[0].item_name  | is missing
         Labelled| {`item_name`: `a`, `all_labels`: [null]}         | all_labels          | contains null
+        Mixed   | {`item`: `tea`}                                  | cents               | has no default
+        Numbers | {`day`: `2020-02-31T00:00:00Z`}                  | day                 | must be
+        Numbers | {`names`: {`1`: `a`, `01`: `b`}}                 | names               | twice
         Numbers | {`level`: 200}                                   | level               | out of range
         Numbers | {`level`: `200`}                                 | level               | out of range
         Numbers | {`names`: {`200`: `a`}}                          | names               | out of range
@@ -121,7 +163,13 @@ final class TypedJsonTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         Line    | {`cents`: 0}                       | {`cents`:0,`count`:1,`isGift`:false,`note`:null}
-        Preset  | {}                                 | {`size`:3}
+        Preset  | {}                                 | {`size`:0}
+        Numbers | {`names`: {`1`: `a`, `2`: `b`}}    | {`1`:`a`,`2`:`b`}
+        Delegating | {}                              | {`size`:0}
+        Mixed   | {`cents`: 0, `item`: `tea`}        | `cents`:0
+        Partial | {`line`: {}}                       | `count`:1
+        Boxed   | {`box`: {`a`: 19.90, `b`: {}}}     | {`a`:19.90,`b`:{}}
+        Numbers | {`day`: `2020-02-29`}              | `day`:1582934400000
         Flat    | {`first_cents`: 5}                 | `first_cents`:5
         Shelf   | {`items`: []}                      | `extras`:[]
         Numbers | {`gain`: 0.30000000000000004}      | `gain`:0.3

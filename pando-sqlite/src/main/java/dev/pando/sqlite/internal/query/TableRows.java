@@ -1,7 +1,5 @@
 package dev.pando.sqlite.internal.query;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.RowPage;
 import dev.pando.sqlite.internal.connection.Link;
@@ -11,8 +9,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +34,7 @@ final class TableRows {
 
     RowPage read() throws SQLException {
         List<String> primaryKey = columns("WHERE pk > 0 ORDER BY pk");
-        List<String> order = orderOf(primaryKey);
+        List<String> order = order();
         restrictTo(primaryKey.isEmpty() ? order : primaryKey);
         // Release 0.6 counts the rows of a table too.
         boolean isCounted = order.isEmpty() || request.position().matches("[0-9]{1,15}");
@@ -54,7 +52,7 @@ final class TableRows {
     }
 
     /** Returns the columns that tell the rows apart. A primary key beside a row id may hold nulls, and so does not. */
-    private List<String> orderOf(List<String> primaryKey) throws SQLException {
+    private List<String> order() throws SQLException {
         String kind = link.query(
                         "SELECT iif(wr, 'keyed', type) FROM pragma_table_list(" + literal() + ")",
                         row -> row.getString(1))
@@ -62,8 +60,10 @@ final class TableRows {
         if (kind.equals("view")) {
             return List.of();
         }
-        if (kind.equals("keyed")) {
-            return primaryKey;
+        if (kind.equals("keyed")) { // the key's collation may differ from its column's
+            return link.query(
+                    "SELECT name, coll FROM pragma_index_xinfo(" + literal() + ") WHERE key ORDER BY seqno",
+                    row -> SqlText.quote(row.getString(1)) + " COLLATE " + SqlText.quote(row.getString(2)));
         }
         List<String> taken = columns("");
         return Stream.of("rowid", "_rowid_", "oid")
@@ -113,11 +113,23 @@ final class TableRows {
             throw request.invalidPosition();
         }
         long position = request.position().isEmpty() ? 0 : Long.parseLong(request.position());
-        long offset = request.isBackward() ? Math.max(0, position - request.limit()) : position;
-        long count = request.isBackward() ? position - offset : request.limit();
+        if (!request.isBackward()) {
+            return readCounted(position, request.limit());
+        }
+        // Large rows end a page early. It must then start later, to reach the position.
+        int count = (int) Math.min(position, request.limit());
+        RowPage page = readCounted(position - count, count);
+        while (page.size() < count && page.hasMore()) {
+            count = page.size();
+            page = readCounted(position - count, count);
+        }
+        return page;
+    }
+
+    private RowPage readCounted(long offset, int count) throws SQLException {
         try (PreparedStatement statement = select("*", " LIMIT -1 OFFSET " + offset)) {
             ResultSet rows = run(statement);
-            RowPage page = SqlBrowser.pageOf(rows, (int) count);
+            RowPage page = SqlBrowser.pageOf(rows, count);
             if (page.hasMore()) {
                 page.next(Long.toString(offset + page.size()));
             }
@@ -131,9 +143,14 @@ final class TableRows {
     private RowPage readKeyed(List<String> order) throws SQLException {
         String key = String.join(", ", order);
         if (!request.position().isEmpty()) {
-            parameters.addAll(decode(order.size()));
-            conditions.add("(" + key + ") " + (request.isBackward() ? "<" : ">") + " ("
-                    + String.join(", ", Collections.nCopies(order.size(), "?")) + ")");
+            List<String> parts = partsOf(order.size());
+            parts.forEach(part -> parameters.add(decode(part)));
+            // A text is bound as its bytes, which need not be valid UTF-8.
+            List<String> values = parts.stream()
+                    .map(part -> part.startsWith("t") ? "? || ''" : "?")
+                    .toList();
+            conditions.add(
+                    "(" + key + ") " + (request.isBackward() ? "<" : ">") + " (" + String.join(", ", values) + ")");
         }
         String direction = request.isBackward() ? " DESC" : "";
         try (PreparedStatement statement =
@@ -162,8 +179,8 @@ final class TableRows {
             Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
             if (value instanceof byte[] blob) {
                 parts.add("b" + base64.encodeToString(blob));
-            } else if (value instanceof String text) {
-                parts.add("t" + base64.encodeToString(text.getBytes(UTF_8)));
+            } else if (value instanceof String) {
+                parts.add("t" + base64.encodeToString(Objects.requireNonNullElse(rows.getBytes(column), new byte[0])));
             } else if (value instanceof Double real) {
                 parts.add("r" + Double.doubleToLongBits(real));
             } else {
@@ -173,26 +190,26 @@ final class TableRows {
         return KEYED + String.join(".", parts);
     }
 
-    private List<Object> decode(int size) {
-        String[] parts = request.position().substring(KEYED.length()).split("\\.", -1);
-        if (!request.position().startsWith(KEYED) || parts.length != size) {
+    private List<String> partsOf(int size) {
+        List<String> parts =
+                List.of(request.position().substring(KEYED.length()).split("\\.", -1));
+        if (!request.position().startsWith(KEYED) || parts.size() != size || parts.contains("")) {
             throw request.invalidPosition();
         }
-        try {
-            return Stream.of(parts).map(TableRows::decodePart).toList();
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw request.invalidPosition();
-        }
+        return parts;
     }
 
-    private static Object decodePart(String part) {
+    private Object decode(String part) {
         String content = part.substring(1);
-        return switch (part.charAt(0)) {
-            case 'b' -> Base64.getUrlDecoder().decode(content);
-            case 't' -> new String(Base64.getUrlDecoder().decode(content), UTF_8);
-            case 'r' -> Double.longBitsToDouble(Long.parseLong(content));
-            case 'i' -> Long.parseLong(content);
-            default -> throw new IllegalArgumentException("The type of the part is unknown.");
-        };
+        try {
+            return switch (part.charAt(0)) {
+                case 'b', 't' -> Base64.getUrlDecoder().decode(content);
+                case 'r' -> Double.longBitsToDouble(Long.parseLong(content));
+                case 'i' -> Long.parseLong(content);
+                default -> throw request.invalidPosition();
+            };
+        } catch (IllegalArgumentException e) {
+            throw request.invalidPosition();
+        }
     }
 }

@@ -96,4 +96,19 @@ final class TableRowsTest {
         assertThat(namesIn(page("v", List.of(), "", "4"))).containsExactly("anna", "bob");
         assertThatThrownBy(() -> page("t", List.of(), "kx", "")).hasMessageContaining("position");
     }
+
+    @Test
+    void keysThatDifferOnlyInCaseOrAreNoUtf8EachAppearOnce(@TempDir Path dir) {
+        start(
+                dir,
+                "CREATE TABLE t (name, n); CREATE TABLE k (id TEXT COLLATE NOCASE, PRIMARY KEY (id COLLATE BINARY)) WITHOUT ROWID;"
+                        + " INSERT INTO k VALUES (''), ('A'), ('a'), (CAST(x'f8' AS TEXT)), (CAST(x'f9' AS TEXT))");
+
+        JsonNode second =
+                page("k", List.of(), page("k", List.of(), "", "").path("next").asText(), "");
+        JsonNode third = page("k", List.of(), second.path("next").asText(), "");
+
+        assertThat(namesIn(second)).hasSize(2).startsWith("a");
+        assertThat(namesIn(third)).hasSize(1);
+    }
 }
