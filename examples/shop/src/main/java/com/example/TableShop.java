@@ -51,11 +51,8 @@ public final class TableShop {
         }
         tx.put(STOCK, place.item(), new Stock(place.item(), available - place.count()));
 
-        long id = tx.scan(ORDERS)
-                .descending()
-                .first()
-                .map(last -> last.getKey() + 1)
-                .orElse(1L);
+        var last = tx.scan(ORDERS).descending().first();
+        long id = last.isEmpty() ? 1 : last.get().getKey() + 1;
         Order order = new Order(id, place.item(), place.count(), place.customer());
         tx.put(ORDERS, id, order);
         Shop.confirm(tx, order);
