@@ -159,6 +159,10 @@ final class HttpServerOptionsTest {
         assertThat(cli.run("start", "--listen", ":1", "--data", "/d", "--http-token-file", "/t"))
                 .isEqualTo(ExitCode.USAGE.code());
         assertThat(cli.err()).contains("--http-token-file requires --http");
+        assertThat(cli.run(
+                        "start", "--listen", ":1", "--data", "/d", "--http", ":0", "--http-public-url", "example.com"))
+                .isEqualTo(ExitCode.USAGE.code());
+        assertThat(cli.err()).contains("The public URL must look like https://");
         assertThat(cli.run("start", "--listen", ":1", "--data", "/d", "--http", ":0", "--http-token-file", "/none"))
                 .isEqualTo(ExitCode.USAGE.code());
         assertThat(cli.err()).contains("cannot read the token from /none");

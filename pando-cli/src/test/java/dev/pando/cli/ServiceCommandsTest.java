@@ -187,6 +187,11 @@ final class ServiceCommandsTest {
         String position = cli.err().strip().replaceFirst(".*--after ", "");
         assertThat(output("rows", "poll", "tally", "--after", position, "--json"))
                 .contains("'rows':[['tea',2]]", "'more':false");
+        output("rows", "poll", "tally", "--after", position);
+        String earlier = cli.err().strip().replaceFirst("(?s).*--before ", "");
+        assertThat(output("rows", "poll", "tally", "--before", earlier))
+                .contains("\\u001b[2J")
+                .doesNotContain("tea");
         assertThat(run("rows", "total")).isEqualTo(2);
         assertThat(run("sql", "poll", "select 1")).isEqualTo(2);
         assertThat(run("rows", "poll", "tally", "--limit", "1001")).isEqualTo(2);

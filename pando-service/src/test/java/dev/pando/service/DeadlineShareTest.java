@@ -160,4 +160,21 @@ final class DeadlineShareTest {
         runBatch(machine, 0, 0);
         assertThat(handled).isEqualTo(2);
     }
+
+    /** Callers that wait for their commits leave some batches without commands. */
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void batchWithoutCommandsGivesBackgroundWorkNoTurnUntilTheCallersHaveLeft(boolean isBackground, boolean mayRun) {
+        long millisecond = 1_000_000;
+        DeadlineShare share = new DeadlineShare(isBackground);
+        share.commandStarts(0);
+        share.beginTurn(millisecond, /* areCommandsWaiting= */ true);
+        share.charge(10 * millisecond);
+
+        share.beginTurn(11 * millisecond, /* areCommandsWaiting= */ false);
+        assertThat(share.mayRun()).isEqualTo(mayRun);
+
+        share.beginTurn(DeadlineShare.TURN_NANOS, /* areCommandsWaiting= */ false);
+        assertThat(share.mayRun()).isTrue();
+    }
 }

@@ -70,7 +70,10 @@ final class ShopProcess extends MemberProcess {
             RaftOptions options = prepareChild(args).compaction(situation -> situation.entries() >= 40);
             Path directory = Path.of(args[0]);
             Handlers<?, ?> handlers = Release.valueOf(System.getenv("RELEASE")).handlers();
-            Member member = handlers.onOutbox(Shop.EMAILS, (id, email) -> send(email, directory.resolve(EMAILS))).register(options).attribute("url", args[3]).run(args[2]);
+            Member member = handlers.onOutbox(Shop.EMAILS, (id, email) -> send(email, directory.resolve(EMAILS)))
+                    .register(options)
+                    .attribute("url", args[3])
+                    .run(args[2]);
             long snapshotIndex = member.status().vitals().storage().snapshotIndex();
             HttpServer server = HttpServer.start(member, URI.create(args[3]).getAuthority(), Shop.SERVICE);
             serve(member, snapshotIndex, toTest, () -> Shop.SERVICE.of(member).read(new Shop.FindStock("tea")));

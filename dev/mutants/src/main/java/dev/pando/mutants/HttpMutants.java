@@ -47,10 +47,6 @@ final class HttpMutants {
                     "A DNS name that starts with localhost passes the check against DNS rebinding.",
                     HTTP.edit("server/Guard", "(Locale.ROOT)).matches()", "(Locale.ROOT)).lookingAt()")),
             Mutant.of(
-                    "http-weak-tag-passes-if-match",
-                    "If-Match accepts a weak entity tag.",
-                    HTTP.edit("request/Preconditions", "\"If-Match\", false", "\"If-Match\", true")),
-            Mutant.of(
                     "http-delete-ignores-its-conditions",
                     "A conditional DELETE removes any version of its key.",
                     HTTP.edit(

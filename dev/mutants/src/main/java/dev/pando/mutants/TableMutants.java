@@ -37,7 +37,7 @@ final class TableMutants {
             Mutant.of(
                     "tables-budget-blocks-deletions",
                     "Beyond its budget, a service cannot remove rows.",
-                    SERVICE.edit("TableStore", "if (finished.growthBytes() > 0) {", "if (true) {")),
+                    SERVICE.edit("TableStore", "if (finished.needsRoom()) {", "if (true) {")),
             Mutant.of(
                     "tables-budget-ignores-the-batch",
                     "The commands of one batch together exceed the budget.",

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,20 @@ final class HttpServerBeanTest {
                     assertThat(statusWith(FULL_TOKEN, addOne(context, "from-0")))
                             .isEqualTo(200);
                 });
+    }
+
+    @Test
+    void proxyAndOtherSitesAreDeclaredInProperties() {
+        application(
+                        LISTEN,
+                        "pando.http.public-url=https://admin.example.com/pando/",
+                        "pando.http.allowed-origins=https://a.example.com,https://b.example.com")
+                .withUserConfiguration(Sums.class)
+                .run(context -> assertThat(List.of("admin", "b", "c"))
+                        .extracting(site -> send(addOne(context, "from-0")
+                                        .header("Origin", "https://" + site + ".example.com"))
+                                .statusCode())
+                        .containsExactly(200, 200, 403));
     }
 
     @Test

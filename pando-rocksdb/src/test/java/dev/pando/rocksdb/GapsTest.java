@@ -1,0 +1,25 @@
+package dev.pando.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+final class GapsTest {
+    private static byte[] keyOf(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+    }
+
+    @Test
+    void scanOverMoreEmptyRangesThanFitInMemorySparesTheNextScan() {
+        Gaps gaps = new Gaps();
+        int ranges = 20_000;
+
+        for (int i = 0; i < ranges; i++) {
+            gaps.onEmpty(new KeyRange(keyOf(i), keyOf(i + 1)), /* version= */ 1);
+        }
+
+        KeyRange rest = gaps.skip(new KeyRange(keyOf(0), null), /* isAscending= */ true, /* version= */ 1);
+        assertThat(rest.from).isEqualTo(keyOf(ranges));
+    }
+}
