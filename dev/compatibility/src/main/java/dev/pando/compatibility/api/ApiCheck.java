@@ -6,6 +6,7 @@ import dev.pando.compatibility.harness.Sandbox;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AbstractModifier;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
 import japicmp.model.JApiChangeStatus;
@@ -19,6 +20,7 @@ import japicmp.model.JApiParameter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -122,8 +124,11 @@ public final class ApiCheck implements Check {
             return List.of();
         }
         String signature = typeName + "#" + member.getName() + "(" + String.join(", ", parameters) + ")";
+        // japicmp takes a default method that overrides one of another interface for an abstract one.
+        boolean hasBody = member.getAbstractModifier().getNewModifier().equals(Optional.of(AbstractModifier.NON_ABSTRACT));
         return parts.stream()
                 .flatMap(part -> describe(signature, part).stream())
+                .filter(problem -> !hasBody || !problem.endsWith(JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE.name()))
                 .toList();
     }
 

@@ -71,6 +71,16 @@ class ApiCheckTest {
     }
 
     @Test
+    void acceptsADefaultMethodThatChoosesBetweenTwoInheritedOnes() throws IOException {
+        assertThat(problems("public interface I {} public interface K extends I {}", """
+                        public interface I { default void m() {} }
+                        public interface J { default void m() {} }
+                        public interface K extends I, J { default void m() { I.super.m(); } }
+                        """))
+                .isEmpty();
+    }
+
+    @Test
     void acceptsChangesToPackagePrivateMembers() throws IOException {
         assertThat(problems(
                         "public static final class A { int f; A(int i) {} void m() {} }",
