@@ -45,6 +45,7 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.command to
             dev.pando.http,
+            dev.pando.jdbc,
             dev.pando.testkit;
     exports dev.pando.internal.descent to
             dev.pando.testkit;

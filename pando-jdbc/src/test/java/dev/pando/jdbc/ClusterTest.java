@@ -6,13 +6,7 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.CommandRejectedException;
-import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.ServiceClient;
-import dev.pando.sqlite.internal.changes.Changes;
-import dev.pando.sqlite.internal.changes.Inputs;
-import dev.pando.sqlite.internal.changes.SqlCode;
-import dev.pando.sqlite.internal.changes.Write;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -189,7 +183,9 @@ final class ClusterTest {
             PandoDriver.stop(cluster.urls.get(1));
             PandoDriver.stop(cluster.urls.get(0));
 
-            failsWith("08006", () -> rows(db, "SELECT * FROM accounts"));
+            do { // until the member notices the loss, it sends a write, whose outcome is then unknown
+                failsWith("08006", () -> rows(db, "SELECT * FROM accounts"));
+            } while (db.isValid(1));
             failsWith("08006", () -> rows(db, "DELETE FROM accounts"));
         }
     }
@@ -212,16 +208,22 @@ final class ClusterTest {
     }
 
     @Test
-    void leaderAcceptsACommitOnlyOnTheLatestStateAndOnlyIfItReproducesIt() {
-        ServiceClient client = SqlService.SERVICE.of(cluster.memberAt(1));
-        Changes changes = new Changes(false, new SqlCode("3.0.0", false));
-        changes.add(new Write("DELETE FROM accounts", List.of(), 0, null, Inputs.forReplay(), 99, null));
-        long head = 2 + ACCOUNTS;
+    void localReadSeesItsProcessesCommitsAndNeedsNoMajority() throws SQLException {
+        try (Connection writer = cluster.connect(2);
+                Connection local = DriverManager.getConnection(cluster.urls.get(2) + "&consistency=local");
+                Connection lease = DriverManager.getConnection(cluster.urls.get(1) + "&consistency=LEASE")) {
+            for (int cents = 1; cents <= 50; cents++) {
+                rows(writer, "UPDATE accounts SET cents = " + cents);
 
-        assertThat(client.submit(new DriverService.Commit("other", head - 1, 0, changes.toBytes(), 0, 0)))
-                .isFalse();
-        assertThatThrownBy(() -> client.submit(new DriverService.Commit("other", head, 0, changes.toBytes(), 0, 0)))
-                .isInstanceOf(CommandRejectedException.class)
-                .hasMessageContaining("changes 5 rows instead of 99");
+                assertThat(rows(local, "SELECT max(cents) FROM accounts")).isEqualTo(Integer.toString(cents));
+                assertThat(rows(lease, "SELECT max(cents) FROM accounts")).isEqualTo(Integer.toString(cents));
+            }
+            PandoDriver.stop(cluster.urls.get(1));
+            PandoDriver.stop(cluster.urls.get(0));
+
+            assertThat(rows(local, "SELECT max(cents) FROM accounts")).isEqualTo("50");
+        }
+        assertThatThrownBy(() -> DriverManager.getConnection(cluster.urls.get(2) + "&consistency=stale"))
+                .hasMessageContaining("linearizable, lease or local");
     }
 }

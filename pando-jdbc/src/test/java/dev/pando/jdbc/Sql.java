@@ -57,6 +57,17 @@ final class Sql {
         return task;
     }
 
+    /** Like {@link #elsewhere}, but returns only once the call has ended, or waits with a timeout. */
+    static <T> Future<T> untilItWaits(Callable<T> call) {
+        FutureTask<T> task = new FutureTask<>(call);
+        Thread thread = new Thread(task);
+        thread.start();
+        while (!task.isDone() && thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        return task;
+    }
+
     /** Returns once a member or a command waits for the lock. Keeps the holder's lease alive meanwhile. */
     static void awaitWaiter(Member member, Connection holder) throws SQLException {
         try (PandoClient client = PandoClient.connect(member.self().address())) {

@@ -14,13 +14,14 @@ import java.util.Properties;
 /** Runs a cluster in this JVM. Each member has its own URL. */
 final class ThreeMembers implements AutoCloseable {
     final List<String> urls = new ArrayList<>();
+    final List<Gate> gates = List.of(new Gate("0"), new Gate("1"), new Gate("2"));
 
     ThreeMembers(Path dir, String lease) throws SQLException {
         for (int i = 0; i < 3; i++) {
             String role = i == 0 ? "found=true" : "join=" + memberAt(0).self().address();
             urls.add("jdbc:pando:" + dir.resolve("member" + i)
                     + "?listen=127.0.0.1:0&election-timeout=2s&busy_timeout=60000&lease=" + lease + "&" + role);
-            PandoDriver.start(urls.get(i), SqlService.options(urls.get(i)));
+            PandoDriver.start(urls.get(i), gates.get(i).register(SqlService.options(urls.get(i))));
         }
     }
 
@@ -35,6 +36,7 @@ final class ThreeMembers implements AutoCloseable {
 
     @Override
     public void close() {
+        gates.forEach(Gate::open);
         urls.forEach(PandoDriver::stop);
     }
 }

@@ -234,6 +234,11 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
+    public boolean allowsEarlyResults() {
+        return store.allowsEarlyResults();
+    }
+
+    @Override
     public String replayCode() {
         return store.replayCode();
     }

@@ -1,6 +1,7 @@
 package dev.pando.mutants;
 
 import static dev.pando.mutants.SourceModule.JDBC;
+import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
@@ -12,7 +13,7 @@ final class DriverMutants {
             Mutant.of(
                     "driver-commit-ignores-its-base",
                     "The leader does not ask for a new draft of a commit that was drafted on an earlier state.",
-                    JDBC.edit("internal/store/Decisions", "commit.base() != head", "false")),
+                    JDBC.edit("internal/store/Decisions", "!commit.base().equals(head)", "false")),
             Mutant.of(
                     "driver-commit-is-not-verified",
                     "The leader accepts changes that no member can apply.",
@@ -32,8 +33,8 @@ final class DriverMutants {
                     "A draft does not notice a declared command.",
                     JDBC.edit(
                             "internal/store/DriverStore",
-                            "applyCommit(encoded, leaderDateMs);",
-                            "applyCommit(encoded, leaderDateMs); head--;")),
+                            "leaderDateMs, applied.afterHandler());",
+                            "leaderDateMs, applied);")),
             Mutant.of(
                     "driver-releases-a-kept-lock",
                     "Two instances run the same migration.",
@@ -45,11 +46,11 @@ final class DriverMutants {
             Mutant.of(
                     "driver-draft-ignores-earlier-reads",
                     "What a transaction has read before its first write does not count.",
-                    JDBC.edit("internal/connection/SnapshotReads", "snapshot.head == head", "true")),
+                    JDBC.edit("internal/connection/SnapshotReads", "snapshot.head.equals(head)", "true")),
             Mutant.of(
                     "driver-draft-ignores-later-commits",
                     "A dropped draft repeats only its writes on a later state.",
-                    JDBC.edit("internal/connection/Draft", " && current.head() == base", "")),
+                    JDBC.edit("internal/connection/Draft", " && isSameState", "")),
             Mutant.of(
                     "driver-draft-draws-new-random-numbers",
                     "A stalled transaction with random values always fails.",
@@ -57,5 +58,89 @@ final class DriverMutants {
             Mutant.of(
                     "driver-read-needs-no-barrier",
                     "A read misses an acknowledged commit.",
-                    JDBC.edit("internal/connection/Transaction", "if (!isLocking) {", "if (false) {")));
+                    JDBC.edit(
+                            "internal/connection/Transaction",
+                            "database.barrier(options.consistency(), options.busyTimeout());",
+                            "")),
+            Mutant.of(
+                    "driver-barrier-ignores-the-applied-index",
+                    "A lagging member reads before it has applied the read index.",
+                    RAFT.edit(
+                            "runtime/statemachine/StateMachineRunner", "if (healthyIndex >= index) {", "if (true) {")),
+            Mutant.of(
+                    "driver-state-is-named-by-its-number",
+                    "A commit that builds on a rejected one is accepted.",
+                    JDBC.edit(
+                            "internal/store/Decisions",
+                            "!commit.base().equals(head)",
+                            "commit.base().number() != head.number()")),
+            Mutant.of(
+                    "driver-read-misses-pending-commits",
+                    "A transaction reads the applied state beneath a pending commit.",
+                    JDBC.edit("internal/connection/Draft", "if (chain.isEmpty()) {", "if (true) {")),
+            Mutant.of(
+                    "driver-reader-outruns-a-pending-commit",
+                    "A transaction ends although a commit that it has read may still fail.",
+                    JDBC.edit(
+                            "internal/connection/Transaction",
+                            "isConfirmed = Waits.awaitPending(seen, options.busyTimeout());",
+                            "isConfirmed = true;")),
+            Mutant.of(
+                    "driver-rollback-confirms-no-read",
+                    "An application acts on a commit that has failed, after its own rollback.",
+                    JDBC.edit("internal/connection/DriverBackend", "transaction.confirmReads();", "")),
+            Mutant.of(
+                    "driver-snapshot-follows-a-rejected-commit",
+                    "One transaction reads two different states.",
+                    JDBC.edit(
+                            "internal/connection/Transaction",
+                            "seen != null && !seen.tip().equals(snapshot.head)",
+                            "false")),
+            Mutant.of(
+                    "driver-draft-mixes-foreign-keys",
+                    "A transaction fails behind a pending commit with another setting.",
+                    JDBC.edit("internal/store/Chain", "return hasSameKeys && ", "return ")),
+            Mutant.of(
+                    "driver-slow-statement-holds-pending-commits",
+                    "A commit waits for the slow statement of a later transaction.",
+                    JDBC.edit(
+                            "internal/connection/DraftAttempt",
+                            "System.nanoTime() - startNanos > MAX_NANOS_ON_PENDING",
+                            "false")),
+            Mutant.of(
+                    "driver-keeps-no-lock",
+                    "A lone writer pays for two commits.",
+                    JDBC.edit(
+                            "internal/connection/MemberLock",
+                            "hasWaiters || pending.areLatest(stores.get())",
+                            "hasWaiters")),
+            Mutant.of(
+                    "driver-idle-member-keeps-the-lock",
+                    "Writers wait for a lease after an idle member dies.",
+                    JDBC.edit("internal/connection/LockQueue", "leftNanos <= 0 || ", "")),
+            Mutant.of(
+                    "driver-kept-lock-outlives-its-lease",
+                    "A lagging member reads under a lock that has expired.",
+                    JDBC.edit(
+                            "internal/connection/MemberLock", "return isWithinLease() && isHeld()", "return isHeld()")),
+            Mutant.of(
+                    "driver-kept-lock-needs-no-proof",
+                    "A transaction that only reads relies on the clock alone.",
+                    JDBC.edit("internal/connection/Transaction", "!hasBarrier && claim.reliesOnClock()", "false")),
+            Mutant.of(
+                    "driver-turn-never-ends",
+                    "A busy member starves the others.",
+                    JDBC.edit("internal/connection/MemberLock", "hasWaiters && hasTime", "hasWaiters")),
+            Mutant.of(
+                    "driver-lone-write-trusts-an-outdated-error",
+                    "A lagging member reports a violation that the latest state lacks.",
+                    JDBC.edit("internal/connection/Transaction", " || (mayFollowFromData && !claim.isGranted())", "")),
+            Mutant.of(
+                    "driver-idle-snapshot-stays-pinned",
+                    "A read misses a commit of its own process.",
+                    JDBC.edit("internal/store/Snapshots", "keep(idle.removeLast());", "")),
+            Mutant.of(
+                    "driver-read-joins-an-earlier-barrier",
+                    "A read misses a commit that was acknowledged after the barrier was sent.",
+                    JDBC.edit("internal/connection/Barriers", "send(following);", "following.complete(true);")));
 }

@@ -65,6 +65,14 @@ public interface Evaluator<R> {
         return false;
     }
 
+    /**
+     * Returns whether the callers of a batch may receive their results before {@code endBatch}, because only queries can
+     * see the state. A query begins after {@code endBatch} in any case.
+     */
+    default boolean allowsEarlyResults() {
+        return false;
+    }
+
     /** Describes, on one line, the code on which applying depends. A checkpoint is due when it has changed. */
     default String replayCode() {
         return "";

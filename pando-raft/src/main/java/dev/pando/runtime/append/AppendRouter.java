@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * used applies the entry; only rejections travel back. Runs on the node's loop.
  */
 public final class AppendRouter {
+    private static final int RECENT_ENTRIES = 64;
+
     private final NodeContext node;
     private final SessionTable sessions;
     private final MemberSession memberSession;
@@ -140,10 +142,13 @@ public final class AppendRouter {
         groupCommit.submit(append.payloads().size(), LoopHandlers.weight(append), proposal);
     }
 
-    /** Returns whether a member has sent this leader appends that may be at or after the index. */
+    /**
+     * Returns whether a member has sent this leader appends that may be at or after the index, or shortly before it. The
+     * member may then wait for another one's entry, as for the grant of a lock.
+     */
     public boolean isAwaitedBy(MemberId member, long index) {
         Long last = awaitedIndexes.get(member);
-        return last != null && last >= index;
+        return last != null && last + RECENT_ENTRIES >= index;
     }
 
     private void routeForClient(Packet.Append append, Connection client) {

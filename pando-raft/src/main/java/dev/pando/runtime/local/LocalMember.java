@@ -35,6 +35,7 @@ import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.PendingCalls;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.service.AppliedBarrier;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
@@ -57,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LocalLog}, {@link LocalSync}, {@link LocalSessions}, {@link AdminCall} and {@link MemberCloser}. Called by any
  * thread.
  */
-public final class LocalMember implements Member, AccessControlled {
+public final class LocalMember implements Member, AccessControlled, AppliedBarrier {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
@@ -180,6 +181,14 @@ public final class LocalMember implements Member, AccessControlled {
             throw new IllegalArgumentException("Member " + self + " " + problem);
         }
         return new LocalMachine<>(type, log, sync, runner, node.config().appendTimeoutMs());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitApplied(boolean leaseSuffices) {
+        StateMachineRunner runner = Objects.requireNonNull(components.machines);
+        CompletableFuture<Boolean> applied = sync.internalBarrier(leaseSuffices).thenCompose(runner::awaitHealthy);
+        sync.finishBeforeStop(applied);
+        return applied;
     }
 
     @Override

@@ -129,7 +129,7 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
         Objects.requireNonNull(consistency, "The consistency must not be null.");
         return consistency == Consistency.LOCAL
                 ? CompletableFuture.completedFuture(0L)
-                : sync.barrierAsync(consistency == Consistency.LEASE);
+                : sync.internalBarrier(consistency == Consistency.LEASE);
     }
 
     private CompletableFuture<A> start(MachineQuery<Q> request, CompletableFuture<Long> barrier) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -145,8 +146,19 @@ public final class LocalSync implements Sync {
 
     /** @param leaseSuffices whether the leader may respond from its lease */
     CompletableFuture<Long> barrierAsync(boolean leaseSuffices) {
+        return enqueue(guard.newFuture(), leaseSuffices);
+    }
+
+    /** Like {@link #barrierAsync(boolean)}, for a barrier on which no application code depends directly. */
+    CompletableFuture<Long> internalBarrier(boolean leaseSuffices) {
+        return enqueue(new InternalBarrier(), leaseSuffices);
+    }
+
+    /** Succeeds on the node's loop, which saves waking the callback loop. */
+    private static final class InternalBarrier extends CompletableFuture<Long> {}
+
+    private CompletableFuture<Long> enqueue(CompletableFuture<Long> barrier, boolean leaseSuffices) {
         WitnessCalls.requireFullMember(node, "serve reads");
-        CompletableFuture<Long> barrier = guard.newFuture();
         boolean isFirst;
         synchronized (lock) {
             if (closed != null) {
@@ -183,7 +195,9 @@ public final class LocalSync implements Sync {
         }
         requests.handle(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), response -> {
             if (response instanceof Packet.ReadIndexReply reply) {
-                callbacks.execute(() -> {
+                boolean isInternal = batch.stream().allMatch(InternalBarrier.class::isInstance);
+                Executor completer = isInternal ? Runnable::run : callbacks;
+                completer.execute(() -> {
                     batch.forEach(barrier -> barrier.complete(reply.index()));
                     forget(batch);
                 });

@@ -112,6 +112,9 @@ public final class StateMachineRunner
 
     private volatile Progress progress = Progress.NONE;
 
+    /** The index at which the last batch has ended; 0 if any state machine was halted or catching up then. */
+    private volatile long healthyIndex;
+
     /** The end of the log when the member started, or after any truncation since. */
     private volatile long replayIndex;
 
@@ -195,6 +198,16 @@ public final class StateMachineRunner
 
     private boolean isAboutToResume(int machine) {
         return mismatchRepair.isAboutToEnd(halts.of(machine));
+    }
+
+    /** Returns whether all state machines have applied an index, once they have had their turn. Called by any thread. */
+    public CompletableFuture<Boolean> awaitHealthy(long index) {
+        if (healthyIndex >= index) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> isHealthy = new CompletableFuture<>();
+        reader.afterQueuedReads(index, () -> isHealthy.complete(healthyIndex >= index));
+        return isHealthy;
     }
 
     /** Drops the entries that are cached for the state machines. Called by any thread. */
@@ -646,6 +659,12 @@ public final class StateMachineRunner
      * Notifies the callers that wait for the applied entries, once no state machine is being rebuilt or catching up.
      */
     private void progressed(AppliedState state) {
+        if (allowsEarlyResults()) {
+            indexWaiters.setHighestApplied(state.index());
+            publishProgress(state);
+            clients.flush();
+            resultWaiters.completeUpTo(state.index());
+        }
         machines.endBatch();
         storeRepair.check(state.index());
         mismatchRepair.check(state.term());
@@ -654,23 +673,33 @@ public final class StateMachineRunner
         machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();
+        healthyIndex = machines.isCaughtUp() && halts.isEmpty() ? state.index() : 0;
         if (machines.isCaughtUp()) {
             if (state.index() >= replayIndex) {
                 history.afterReplay();
             }
-            long haltedIndex = halts.isEmpty() ? 0 : halts.all().get(0).index();
-            boolean hasResumed = progress.isHalted() && haltedIndex == 0;
-            progress = new Progress(
-                    state.index(),
-                    haltedIndex,
-                    hasResumed ? state.index() : progress.resumedIndex(),
-                    halts.appliedByHalted(snapshots.coveredIndex()),
-                    halts.inDoubtByHalted());
+            publishProgress(state);
             clients.flush();
             indexWaiters.completeUpTo(state.index());
             resultWaiters.completeUpTo(state.index());
             reader.onProgress();
         }
         machines.memory().applied(state.index(), isReplaying());
+    }
+
+    private boolean allowsEarlyResults() {
+        boolean isHealthy = !isRestoring && machines.isCaughtUp() && halts.isEmpty() && !isReplaying();
+        return isHealthy && machines.allowEarlyResults();
+    }
+
+    private void publishProgress(AppliedState state) {
+        long haltedIndex = halts.isEmpty() ? 0 : halts.all().get(0).index();
+        boolean hasResumed = progress.isHalted() && haltedIndex == 0;
+        progress = new Progress(
+                state.index(),
+                haltedIndex,
+                hasResumed ? state.index() : progress.resumedIndex(),
+                halts.appliedByHalted(snapshots.coveredIndex()),
+                halts.inDoubtByHalted());
     }
 }

@@ -106,6 +106,11 @@ public interface EffectStore<W, V> extends OpenStore {
         return false;
     }
 
+    /** See {@link Evaluator#allowsEarlyResults}. */
+    default boolean allowsEarlyResults() {
+        return false;
+    }
+
     /** See {@link Evaluator#replayCode}. */
     default String replayCode() {
         return "";

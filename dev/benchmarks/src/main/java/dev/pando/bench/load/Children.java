@@ -32,8 +32,12 @@ public final class Children {
     }
 
     public static String ask(Process process, String request) throws IOException {
-        process.outputWriter(UTF_8).append(request).append('\n').flush();
+        send(process, request);
         return readLine(process);
+    }
+
+    public static void send(Process process, String request) throws IOException {
+        process.outputWriter(UTF_8).append(request).append('\n').flush();
     }
 
     public static String readLine(Process process) throws IOException {

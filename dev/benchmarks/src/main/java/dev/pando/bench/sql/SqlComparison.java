@@ -54,11 +54,13 @@ public final class SqlComparison {
 
     private Subject subject(String name) {
         String classPath = System.getProperty("java.class.path");
+        String releaseClassPath = System.getProperty("releaseClassPath");
         String flags = "@" + System.getProperty("flagsFile");
         return switch (name) {
             case "transactional", "onStore" -> pando(name, name, flags, "-cp", classPath);
             case "without-flags" -> pando(name, "transactional", "-cp", classPath);
-            case "release" -> pando(name, "onStore", flags, "-cp", System.getProperty("releaseClassPath"));
+            case "release" -> pando(name, "onStore", flags, "-cp", releaseClassPath);
+            case "release-transactional" -> pando(name, "transactional", flags, "-cp", releaseClassPath);
             case "dqlite" -> new Subject(name, List.of(scratch.resolve("dqlite").toString()), /* isPando= */ false);
             default -> throw new IllegalArgumentException("There is no subject '" + name + "'.");
         };

@@ -125,10 +125,12 @@ public final class ApiCheck implements Check {
         }
         String signature = typeName + "#" + member.getName() + "(" + String.join(", ", parameters) + ")";
         // japicmp takes a default method that overrides one of another interface for an abstract one.
-        boolean hasBody = member.getAbstractModifier().getNewModifier().equals(Optional.of(AbstractModifier.NON_ABSTRACT));
+        boolean hasBody =
+                member.getAbstractModifier().getNewModifier().equals(Optional.of(AbstractModifier.NON_ABSTRACT));
         return parts.stream()
                 .flatMap(part -> describe(signature, part).stream())
-                .filter(problem -> !hasBody || !problem.endsWith(JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE.name()))
+                .filter(problem ->
+                        !hasBody || !problem.endsWith(JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE.name()))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.Consistency;
 import java.time.Duration;
 
 /**
@@ -8,6 +9,12 @@ import java.time.Duration;
  * @param settings the bits of each pragma that is on at first
  * @param busyTimeout how long a call waits for the write lock, or for the cluster
  * @param statementTimeout how long a statement may run on the writing connection, where it delays applying
+ * @param consistency how recent the state must be that a transaction without the write lock reads
  */
 public record ConnectionOptions(
-        String url, boolean hasForeignKeys, int settings, Duration busyTimeout, Duration statementTimeout) {}
+        String url,
+        boolean hasForeignKeys,
+        int settings,
+        Duration busyTimeout,
+        Duration statementTimeout,
+        Consistency consistency) {}

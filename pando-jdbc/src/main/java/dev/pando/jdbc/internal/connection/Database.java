@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.connection;
 import dev.pando.Consistency;
 import dev.pando.Member;
 import dev.pando.RaftException;
+import dev.pando.internal.service.AppliedBarrier;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.jdbc.internal.store.PlainFiles;
@@ -23,6 +24,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -35,20 +37,28 @@ public final class Database {
      */
     public static final String KEEP_LOCK = "pando.keep-lock";
 
-    private static final int MAX_IDLE_SQL_CHARS = 16 << 10;
+    private static final int MAX_IDLE_SQL_CHARS = 64 << 10;
 
     /** The most that a command and its effect add to a transaction's changes. */
     private static final int OVERHEAD_BYTES = 4 << 10;
 
-    final ServiceClient client;
-    final LockQueue lock;
+    final PendingCommits pending;
+    final LockQueue queue;
 
     /** A command has the changes in Base64. */
     final int maxChangeBytes;
 
     private final Member member;
+    private final ServiceClient client;
+    private final MemberLock lock;
     private final Supplier<DriverStore> stores;
     private final DatabaseOptions options;
+
+    private final Barriers byQuorum;
+    private final Barriers byLease;
+
+    /** The last store that has passed a barrier. One that has replaced it may lack commits that the member had. */
+    private volatile DriverStore caughtUp;
 
     /** Guarded by this. */
     private int openConnections;
@@ -62,15 +72,25 @@ public final class Database {
         this.client = stores.get().service.of(member);
         this.maxChangeBytes = (maxEntryBytes - OVERHEAD_BYTES) / 4 * 3;
         String run = Long.toHexString(new SecureRandom().nextLong());
-        this.lock = new LockQueue(client, member.self().address() + " " + run, lease, () -> store().lock());
+        this.pending = new PendingCommits(client);
+        this.lock = new MemberLock(
+                client, pending, member.self().address() + " " + run, lease, stores, () -> member.readiness()
+                        .isReady());
+        this.queue = new LockQueue(lock, pending);
+        this.byQuorum = new Barriers(() -> startBarrier(Consistency.LINEARIZABLE));
+        this.byLease = new Barriers(() -> startBarrier(Consistency.LEASE));
+        this.caughtUp = stores.get();
     }
 
-    DriverStore store() {
-        return stores.get();
+    private CompletableFuture<?> startBarrier(Consistency consistency) {
+        return ((AppliedBarrier) member)
+                .awaitApplied(consistency == Consistency.LEASE)
+                .thenCompose(isHealthy -> isHealthy
+                        ? CompletableFuture.completedFuture("")
+                        : client.readAsync(new DriverService.Holder(), consistency));
     }
 
-    /** Returns once the local store has every commit that was acknowledged before the call. */
-    void barrier(Duration timeout) throws SQLException {
+    private void awaitQuery(Duration timeout) throws SQLException {
         try {
             String unused = client.read(new DriverService.Holder(), Consistency.LINEARIZABLE, timeout);
         } catch (RaftException e) {
@@ -78,26 +98,55 @@ public final class Database {
         }
     }
 
+    /** Returns the open store. While the member replaces it, this waits. It fails if the member has stopped or halted. */
+    DriverStore store(Duration timeout) throws SQLException {
+        DriverStore latest = stores.get();
+        while (!latest.equals(caughtUp) || latest.writer.isClosed()) {
+            awaitQuery(timeout);
+            caughtUp = latest;
+            latest = stores.get();
+        }
+        return latest;
+    }
+
+    /** Returns once the local store has every commit that was acknowledged before the call, unless it is local. */
+    void barrier(Consistency consistency, Duration timeout) throws SQLException {
+        if (consistency != Consistency.LOCAL) {
+            Waits.await((consistency == Consistency.LEASE ? byLease : byQuorum).join(), timeout);
+        }
+    }
+
+    /** See {@link DriverStore#onLockChange}. */
+    public void onLockChange() {
+        lock.onChange();
+        queue.onLockChange();
+    }
+
+    /** Called before the member stops, so that other members need not wait for its lease. */
+    public void releaseLock() {
+        lock.release();
+    }
+
     /** Pins the applied state. See {@link Snapshots#take}. */
     Snapshot takeSnapshot(Recording.State connection, BooleanSupplier shouldStop, Duration timeout)
             throws SQLException {
         while (true) {
+            DriverStore current = store(timeout);
             Snapshot snapshot;
             try {
-                snapshot = store().snapshots.take(connection, shouldStop);
+                snapshot = current.snapshots.take(connection, shouldStop);
             } catch (RuntimeException e) {
                 throw Errors.unavailable(e);
             }
             if (snapshot != null) {
                 return snapshot;
             }
-            barrier(timeout); // waits for the next store, or fails if the member has stopped
         }
     }
 
     /** Writes the latest state to a new, plain SQLite file. */
     public void export(Path file, Duration timeout) throws SQLException {
-        barrier(timeout);
+        barrier(Consistency.LINEARIZABLE, timeout);
         Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, timeout);
         try {
             PlainFiles.export(snapshot, file);

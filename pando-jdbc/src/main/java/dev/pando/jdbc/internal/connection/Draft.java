@@ -1,61 +1,70 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.Drafter;
-import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.transactional.RecordedDatabase;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction's steps from its first write on. They run on the local member's writing connection, and never commit
- * there. That open SQLite transaction is only a cache: the store may roll it back between any two steps. On the same
- * state, the next step then repeats the recorded writes. On a later state, it repeats all steps, and requires the same
- * results. One thread uses it at a time, except for {@link #beforeDrop}.
+ * A transaction's steps on the local member's writing connection, where they never commit. Those are all steps from its
+ * first write on, and earlier reads that must see pending commits. That open SQLite transaction is only a cache: the
+ * store may roll it back between any two steps. On the same state, the next step then repeats the recorded writes. On
+ * another state, it repeats all steps, and requires the same results. One thread uses it at a time, except for {@link
+ * #beforeDrop}.
  */
 final class Draft implements Drafter {
     private final Database database;
     private final Recording.State start;
     private final DraftAttempt attempt;
     private final SnapshotReads earlierReads;
+    private final LockQueue.Claim claim;
     private final Duration timeout;
     private final History<Seen> steps = new History<>();
 
     /** Steps without a result, such as savepoints, that run before the next one with a result. */
-    private final List<Step<?>> pending = new ArrayList<>();
+    private final Queue<Step<?>> deferred = new ArrayDeque<>();
 
     private @Nullable DriverStore store;
 
     /** Null before the first step, and after a failure. */
     private @Nullable Recording recording;
 
-    /** The number of the commit on which the {@link #recording} builds. */
-    private long base;
+    /** The state on which the {@link #steps} have had their results; null before the first. */
+    private @Nullable Chain base;
 
     /** The time that the steps have taken, which the leader and then this member need again. */
     private long workNanos;
 
     private record Seen(Step<?> step, String digest) {}
 
+    private interface Work<T> {
+        T run(Recording current) throws SQLException;
+    }
+
     /** @param shouldStop called often while a statement runs */
     Draft(
             Database database,
             Recording.State start,
             SnapshotReads earlierReads,
+            LockQueue.Claim claim,
             ConnectionOptions options,
             BooleanSupplier shouldStop) {
         this.database = database;
         this.start = start;
         this.earlierReads = earlierReads;
+        this.claim = claim;
         this.timeout = options.busyTimeout();
         this.attempt = new DraftAttempt(
                 database.maxChangeBytes,
@@ -67,8 +76,13 @@ final class Draft implements Drafter {
         return store != null && store.writer.isClosed();
     }
 
+    /** Returns the state that the application has seen through this draft; null if it has seen none. */
+    @Nullable Chain base() {
+        return steps.isEmpty() ? null : base;
+    }
+
     void defer(Consumer<Backend> action) {
-        pending.add((pool, backend) -> {
+        deferred.add((pool, backend) -> {
             action.accept(backend);
             return true;
         });
@@ -80,13 +94,33 @@ final class Draft implements Drafter {
      * @throws SQLException if the transaction cannot continue. The step's own error is in the outcome
      */
     <T> Outcome<T> run(Step<T> step) throws SQLException {
-        return onWriter(current -> {
-            long startNanos = System.nanoTime();
-            Outcome<T> outcome = runOn(current, step);
-            workNanos += System.nanoTime() - startNanos;
-            steps.add(new Seen(step, outcome.digest()), step);
-            return outcome;
-        });
+        return onWriter(current -> runAndKeep(current, step));
+    }
+
+    /** Like {@link #run}, but returns an empty value if no commit is pending, or the step has waited for them. */
+    <T> Optional<Outcome<T>> runIfPending(Step<T> step) throws SQLException {
+        while (true) {
+            DriverStore current = database.store(timeout);
+            Chain chain = database.pending.on(current);
+            if (chain.isEmpty()) {
+                return Optional.empty();
+            }
+            Optional<Outcome<T>> outcome = tryOn(current, chain, restored -> runAndKeep(restored, step));
+            if (outcome.isPresent()) {
+                return outcome;
+            }
+        }
+    }
+
+    private <T> Outcome<T> runAndKeep(Recording current, Step<T> step) {
+        long startNanos = System.nanoTime();
+        Outcome<T> outcome = runOn(current, step);
+        if (!outcome.isRepeatable()) {
+            attempt.yieldToPending(); // a result that is too large for the heap can still stream from a snapshot
+        }
+        workNanos += System.nanoTime() - startNanos;
+        steps.add(new Seen(step, outcome.digest()), step);
+        return outcome;
     }
 
     /** Like {@link #run}, for a step whose result tells the application nothing about the data. */
@@ -94,46 +128,53 @@ final class Draft implements Drafter {
         return onWriter(current -> runOn(current, step));
     }
 
-    /** Returns the command that commits the transaction. Its changes are empty if all writes were undone. */
-    DriverService.Commit finish(String owner, long keepMs) throws SQLException {
-        return onWriter(current -> new DriverService.Commit(
-                owner, base, attempt.dateMs(), current.finish(), replayTime().toMillis(), keepMs));
-    }
-
-    /** Returns how long the leader and then this member may need to repeat the statements. */
-    Duration replayTime() {
-        return Duration.ofNanos(workNanos).multipliedBy(4);
-    }
-
-    private interface Work<T> {
-        T run(Recording current) throws SQLException;
+    /** Returns the transaction's changes, which are empty if all writes were undone. The next draft builds on them. */
+    Proposal finish() throws SQLException {
+        return onWriter(current -> {
+            byte[] changes = current.finish(attempt.dateMs());
+            Proposal proposal = Proposal.of(Objects.requireNonNull(base).tip(), attempt.dateMs(), changes, workNanos);
+            if (!proposal.isEmpty()) {
+                Objects.requireNonNull(store).writer.keepAs(proposal.head());
+            }
+            return proposal;
+        });
     }
 
     private <T> T onWriter(Work<T> work) throws SQLException {
         while (true) {
-            DriverStore current = database.store();
-            Optional<T> result = tryOn(current, work);
+            DriverStore current = database.store(timeout);
+            Optional<T> result = tryOn(current, database.pending.on(current), work);
             if (result.isPresent()) {
                 return result.get();
             }
-            database.barrier(timeout); // waits for the next store, or fails if the member has stopped or halted
         }
     }
 
-    private <T> Optional<T> tryOn(DriverStore current, Work<T> work) throws SQLException {
+    /** Returns an empty value if the work must wait, for the pending commits or for the next store. */
+    private <T> Optional<T> tryOn(DriverStore current, Chain chain, Work<T> work) throws SQLException {
+        Optional<T> result = chain.mayGrow(start.hasForeignKeys()) ? borrow(current, chain, work) : Optional.empty();
+        if (result.isEmpty()) {
+            claim.call(() -> Waits.awaitPending(chain, timeout));
+        }
+        return result;
+    }
+
+    private <T> Optional<T> borrow(DriverStore current, Chain chain, Work<T> work) throws SQLException {
+        attempt.startStatement();
         try {
-            return current.writer.lendTo(this, (writer, hasDraft) -> {
+            return current.writer.lendTo(this, chain, (writer, beneath, hasDraft) -> {
+                attempt.setOnPending(!beneath.isEmpty());
                 attempt.startStatement();
-                Recording restored = hasDraft ? Objects.requireNonNull(recording) : restore(current, writer);
-                for (Step<?> step : pending) {
-                    steps.add(new Seen(step, runOn(restored, step).digest()), step);
+                Recording restored = hasDraft ? Objects.requireNonNull(recording) : restore(current, writer, beneath);
+                while (!deferred.isEmpty()) {
+                    runAndKeep(restored, deferred.element());
+                    deferred.remove();
                 }
-                pending.clear();
                 return work.run(restored);
             });
         } catch (RuntimeException e) {
             recording = null;
-            if (current.writer.isClosed()) {
+            if (current.writer.isClosed() || attempt.hasYielded()) {
                 return Optional.empty();
             }
             throw Objects.requireNonNullElse(attempt.exceeded(), Errors.unavailable(e));
@@ -145,27 +186,27 @@ final class Draft implements Drafter {
         return Outcome.of(step, current.pool(), current.backend());
     }
 
-    private Recording restore(DriverStore current, RecordedDatabase writer) throws SQLException {
+    private Recording restore(DriverStore current, RecordedDatabase writer, Chain beneath) throws SQLException {
         Recording earlier = recording;
-        if (earlier != null && current.equals(store) && current.head() == base) {
+        boolean isSameState = base != null && base.tip().equals(beneath.tip());
+        if (earlier != null && current.equals(store) && isSameState) {
             earlier.resume();
             return earlier;
         }
         store = current;
-        base = current.head();
         attempt.begin();
         Recording fresh = writer.record(attempt, start);
         recording = fresh;
-        boolean isSame = steps.isComplete() && earlierReads.holdAt(base, step -> runOn(fresh, step));
+        boolean isSame = steps.isComplete() && earlierReads.holdAt(beneath.tip(), step -> runOn(fresh, step));
         List<Seen> seen = steps.entries();
         for (int i = 0; i < seen.size() && isSame; i++) {
             Outcome<?> again = runOn(fresh, seen.get(i).step);
             isSame = again.isRepeatable() && again.digest().equals(seen.get(i).digest);
         }
         if (!isSame) {
-            throw Errors.conflict("The transaction did not hold the write lock all the time, and another one may have"
-                    + " changed what it has read. It was rolled back, so run it again.");
+            throw Errors.outdatedReads();
         }
+        base = beneath;
         return fresh;
     }
 

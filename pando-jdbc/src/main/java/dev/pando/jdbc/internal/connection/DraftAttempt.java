@@ -9,6 +9,7 @@ import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DraftAttempt implements Attempt {
     private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** How long a statement may keep the member from applying the pending commits beneath it, whose callers wait. */
+    private static final long MAX_NANOS_ON_PENDING = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final int maxChangeBytes;
     private final Duration timeout;
@@ -33,6 +37,10 @@ final class DraftAttempt implements Attempt {
 
     private int position;
     private long startNanos;
+    private boolean isOnPending;
+
+    /** Whether the statement was stopped for the pending commits, and must run again once they are applied. */
+    private boolean hasYielded;
 
     /** The error for the limit that the transaction has exceeded; null if there is none. */
     private @Nullable SQLException exceeded;
@@ -46,6 +54,23 @@ final class DraftAttempt implements Attempt {
     void startStatement() {
         startNanos = System.nanoTime();
         exceeded = null;
+        hasYielded = false;
+    }
+
+    void setOnPending(boolean hasPendingCommits) {
+        isOnPending = hasPendingCommits;
+    }
+
+    boolean hasYielded() {
+        return hasYielded;
+    }
+
+    /** Stops the transaction's draft, if pending commits lie beneath it. */
+    void yieldToPending() {
+        if (isOnPending) {
+            hasYielded = true;
+            throw new CommandRejectedException("The statement must wait for the pending commits.");
+        }
     }
 
     void begin() {
@@ -82,7 +107,7 @@ final class DraftAttempt implements Attempt {
 
     @Override
     public boolean isCancelled() {
-        return exceeded != null;
+        return exceeded != null || hasYielded;
     }
 
     @Override
@@ -92,6 +117,9 @@ final class DraftAttempt implements Attempt {
         }
         if (exceeded != null) {
             throw new CommandRejectedException(String.valueOf(exceeded.getMessage()));
+        }
+        if (System.nanoTime() - startNanos > MAX_NANOS_ON_PENDING) {
+            yieldToPending();
         }
     }
 

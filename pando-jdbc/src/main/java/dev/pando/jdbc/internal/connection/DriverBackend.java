@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.Consistency;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
@@ -141,16 +142,21 @@ final class DriverBackend implements Backend {
 
     @Override
     public Compiled compile(StatementPool pool, String sql) throws SQLException {
-        ParsedSql parsed = SqlClassifier.classify(sql);
+        ParsedSql parsed = pool.parse(sql);
         boolean isQuery = parsed.kind() == ParsedSql.Kind.SELECT || parsed.kind() == ParsedSql.Kind.REPORT;
         if (!isQuery && !parsed.isWrite()) {
             return pool.take(sql);
         }
         Optional<Compiled.Shape> known = run(current -> Optional.ofNullable(current.tryToDescribe(parsed.text())));
-        // This member may lag behind, so only a real read proves an error.
-        Compiled.Shape shape =
-                known.isPresent() ? known.get() : run(current -> current.read(Step.describing(parsed.text())));
-        return Compiled.standIn(pool, parsed, shape);
+        return pool.takeStandIn(sql, parsed, known.isPresent() ? known.get() : describeLatest(parsed));
+    }
+
+    /** This member may lag behind, so only a real read proves an error. A write needs that whatever the consistency. */
+    private Compiled.Shape describeLatest(ParsedSql statement) throws SQLException {
+        if (statement.isWrite() && options.consistency() == Consistency.LOCAL) {
+            database.barrier(Consistency.LINEARIZABLE, options.busyTimeout());
+        }
+        return run(current -> current.read(Step.describing(statement.text())));
     }
 
     @Override
@@ -223,13 +229,17 @@ final class DriverBackend implements Backend {
         Step<Step.Written> step = Step.writing(statement.parsed.text(), values, () -> demandsRollback.set(true));
         Step.Written written;
         try {
-            written = run(current -> current.write(step));
+            written = run(current -> isInTransaction ? current.write(step) : current.writeAlone(step));
         } catch (SQLException e) {
             if (statement.parsed.isDml()) {
                 changedRows = 0;
             }
             if (demandsRollback.get()) {
-                rollBack.run();
+                try {
+                    beforeRollback();
+                } finally {
+                    rollBack.run();
+                }
             }
             throw e;
         }
@@ -306,6 +316,13 @@ final class DriverBackend implements Backend {
     }
 
     @Override
+    public void beforeRollback() throws SQLException {
+        if (transaction != null) {
+            transaction.confirmReads();
+        }
+    }
+
+    @Override
     public void transactionEnded() {
         Transaction ended = transaction;
         transaction = null;
@@ -338,7 +355,7 @@ final class DriverBackend implements Backend {
     public void setClientInfo(String name, @Nullable String value) {
         if (name.equals(Database.KEEP_LOCK)) {
             releaseKept();
-            kept = Boolean.parseBoolean(value) ? database.lock.new Claim() : null;
+            kept = Boolean.parseBoolean(value) ? database.queue.new Claim(/* isLasting= */ true) : null;
         }
     }
 

@@ -56,6 +56,11 @@ final class Errors {
         return new SQLTransactionRollbackException(message, "40001", Codes.SQLITE_BUSY);
     }
 
+    static SQLTransactionRollbackException outdatedReads() {
+        return conflict("What the transaction has read may be outdated, because it did not hold the write lock all the"
+                + " time, or a commit before it has failed. It was rolled back, so run it again.");
+    }
+
     static boolean isConflict(SQLException error) {
         return "40001".equals(error.getSQLState());
     }
@@ -65,21 +70,32 @@ final class Errors {
         return unavailable(String.valueOf(cause.getMessage()), cause);
     }
 
-    static SQLException unavailable(String message, RuntimeException cause) {
+    static SQLException unavailable(String message, Throwable cause) {
         if (cause instanceof CommandRejectedException) {
             return new SQLTransactionRollbackException(cause.getMessage(), "40000", cause);
         }
         return new SQLTransientConnectionException(message, "08006", cause);
     }
 
+    static SQLException cancelledWait() {
+        return new SQLException("The statement was cancelled while it waited for the write lock.", "57014");
+    }
+
+    static SQLException interrupted(String awaited, InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new SQLException("The thread was interrupted while it waited for " + awaited + ".", "57014", cause);
+    }
+
     /** An application that retries after 40001 must not retry a commit that may have taken effect. */
-    static SQLException ofCommit(RuntimeException cause) {
+    static SQLException ofCommit(Throwable cause) {
         boolean isRejected = cause instanceof CommandRejectedException
                 || (cause instanceof RaftException raft && !raft.mayHaveTakenEffect());
-        if (isRejected) {
-            return unavailable(cause);
-        }
+        String message = String.valueOf(cause.getMessage());
+        return isRejected ? unavailable(message, cause) : outcomeUnknown(message, cause);
+    }
+
+    static SQLException outcomeUnknown(String reason, Throwable cause) {
         return new SQLNonTransientConnectionException(
-                "The transaction may or may not be committed. " + cause.getMessage(), "08007", cause);
+                "The transaction may or may not be committed. " + reason, "08007", cause);
     }
 }

@@ -23,6 +23,10 @@ final class History<T> {
         }
     }
 
+    boolean isEmpty() {
+        return bytes == 0;
+    }
+
     boolean isComplete() {
         return bytes <= MAX_BYTES;
     }

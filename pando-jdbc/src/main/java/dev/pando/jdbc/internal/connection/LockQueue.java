@@ -1,62 +1,58 @@
 package dev.pando.jdbc.internal.connection;
 
-import dev.pando.RaftException;
-import dev.pando.jdbc.internal.store.DriverService;
-import dev.pando.jdbc.internal.store.WriteLock;
-import dev.pando.service.ServiceClient;
+import dev.pando.jdbc.internal.store.DriverService.Afterwards;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 
 /**
- * Gives the write lock to one of this process's transactions at a time. The transactions wait here in order, and the
- * first requests the replicated lock for the process. Only a transaction's own calls renew its lease, so a stalled
- * thread loses the lock just as a dead process does. Thread-safe.
+ * Gives the member's write lock to one of its transactions at a time, in the order of their arrival. A transaction's
+ * turn ends once it has sent its commit. Only a transaction's own calls renew the lease, so a stalled thread loses the
+ * lock just as a dead process does. Thread-safe.
  */
 final class LockQueue {
-    private static final int RENEWALS_PER_LEASE = 3;
+    /** How long the member keeps the lock without a transaction. If it dies later, no other member has to wait. */
+    private static final long MAX_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    final String owner;
+    /** How long a commit waits for the member's next transactions, which may be slow. */
+    private static final Duration MAX_HOLD_BACK = Duration.ofMillis(3);
 
-    private final ServiceClient client;
-    final Duration lease;
-
-    /** Returns the lock as far as this member has applied the log. */
-    private final Supplier<WriteLock> applied;
-
+    private final MemberLock lock;
+    private final PendingCommits pending;
     private final ReentrantLock mutex = new ReentrantLock();
 
-    /** Guarded by the mutex. */
+    // Guarded by the mutex.
     private final Deque<Claim> waiting = new ArrayDeque<>();
+    private long idleSinceNanos;
+    private boolean hasIdleTimer;
 
     /** The transaction whose turn it is; null if there is none. Changed under the mutex. */
     private volatile @Nullable Claim current;
 
-    LockQueue(ServiceClient client, String owner, Duration lease, Supplier<WriteLock> applied) {
-        this.client = client;
-        this.owner = owner;
-        this.lease = lease;
-        this.applied = applied;
+    LockQueue(MemberLock lock, PendingCommits pending) {
+        this.pending = pending;
+        this.lock = lock;
+    }
+
+    /** Lets a transaction continue without a request to the leader, or returns false. */
+    private interface Shortcut {
+        /** @param hasTurn whether the transaction had its turn already */
+        boolean tryWithin(boolean hasTurn, long endNanos) throws SQLException;
     }
 
     /** One transaction's claim to the lock. One thread uses it at a time. */
     final class Claim {
+        /** Whether the claim outlasts its transactions, and waits for other holders without a timeout. */
+        private final boolean isLasting;
+
         private final Condition mayBeFirst = mutex.newCondition();
         private volatile Thread thread = Thread.currentThread();
         private volatile long usedNanos = System.nanoTime();
@@ -65,111 +61,88 @@ final class LockQueue {
         private volatile boolean isCalling;
 
         private volatile boolean hasWrites;
+        private int turns;
 
-        /** Whether the replicated lock was granted during this turn. */
+        /** Whether the leader has granted the lock during the latest turn. */
         private boolean isGranted;
-
-        private long renewedNanos;
 
         /** Completes if the application cancels the statement that waits for the lock. */
         private volatile CompletableFuture<Boolean> cancellation = new CompletableFuture<>();
 
-        /**
-         * Returns once the transaction has the lock. The local store then has all commits before the grant.
-         *
-         * @param outwaitsOthers whether the timeout applies only to the cluster's responses, and not to other holders
-         */
-        void hold(Duration timeout, boolean outwaitsOthers) throws SQLException {
+        Claim(boolean isLasting) {
+            this.isLasting = isLasting;
+        }
+
+        boolean isLasting() {
+            return isLasting;
+        }
+
+        boolean isGranted() {
+            return isGranted;
+        }
+
+        /** Returns whether only the member's clock shows that the transaction has had the lock from its start. */
+        boolean reliesOnClock() {
+            return turns == 1 && !isGranted && equals(current) && lock.isWithinLease();
+        }
+
+        /** Returns once the transaction has the lock. The local store and the pending commits then hold all writes. */
+        void hold(Duration timeout) throws SQLException {
+            hold(timeout, (hasTurn, endNanos) -> hasTurn ? lock.isHeld() : !isLasting && awaitPlace(endNanos));
+        }
+
+        /** Like {@link #hold}, but requests no lock that seems to be free. The commit takes that lock, or is rejected. */
+        void holdOrGuess(Duration timeout) throws SQLException {
+            hold(timeout, (hasTurn, endNanos) -> lock.isUncontended() || awaitPlace(endNanos));
+        }
+
+        /** Like {@link #hold}, but always asks the leader, so that no commit is pending afterwards. */
+        void holdByGrant(Duration timeout) throws SQLException {
+            hold(timeout, (hasTurn, endNanos) -> false);
+        }
+
+        private boolean awaitPlace(long endNanos) throws SQLException {
+            return call(() -> lock.awaitPlace(endNanos, cancellation));
+        }
+
+        private void hold(Duration timeout, Shortcut shortcut) throws SQLException {
             cancellation = new CompletableFuture<>();
             while (true) {
                 try {
-                    hold(timeout);
+                    holdWithin(timeout, shortcut);
                     return;
-                } catch (SQLTransactionRollbackException e) {
-                    if (!outwaitsOthers || !Errors.isConflict(e)) {
+                } catch (SQLException e) {
+                    release();
+                    if (!isLasting || !Errors.isConflict(e)) {
                         throw e;
                     }
                 }
             }
         }
 
-        private void hold(Duration timeout) throws SQLException {
+        private void holdWithin(Duration timeout, Shortcut shortcut) throws SQLException {
             thread = Thread.currentThread();
             long endNanos = System.nanoTime() + timeout.toNanos();
-            try {
-                if (!equals(current)) {
-                    isGranted = false;
-                    awaitTurn(this, endNanos);
-                }
-                if (!isGranted || !applied.get().holder().equals(owner)) {
-                    call(() -> acquire(endNanos));
-                }
-                touch();
-            } catch (SQLException e) {
-                release();
-                throw e;
+            boolean hasTurn = equals(current);
+            if (!hasTurn) {
+                isGranted = false;
+                awaitTurn(this, endNanos);
+                turns++;
             }
-        }
-
-        private boolean acquire(long endNanos) throws SQLException {
-            try {
-                while (!isGrantedWithinLease(endNanos)) {
-                    requireNotCancelled();
-                    requireTime(endNanos);
-                }
-            } catch (RaftException e) {
-                requireTime(endNanos, e);
+            boolean needsNoRequest = shortcut.tryWithin(hasTurn, endNanos);
+            if (!needsNoRequest) {
+                isGranted = call(() -> {
+                    lock.acquire(endNanos, cancellation);
+                    return true;
+                });
             }
-            isGranted = true;
-            return true;
-        }
-
-        /** A later request removes the holder if its lease has expired by then. */
-        private boolean isGrantedWithinLease(long endNanos) throws SQLException {
-            renewedNanos = System.nanoTime();
-            DriverService.Turn turn = client.submit(request(), until(endNanos));
-            if (turn.holder().equals(owner)) {
-                return true;
-            }
-            Duration leaseLeft = Duration.ofMillis(Math.max(1, turn.remainingMs()));
-            Duration wait = Collections.min(List.of(leaseLeft, until(endNanos)));
-            return awaitChange(turn.holder(), wait).equals(owner);
-        }
-
-        /** Returns the holder once it is this process, or once another request is worthwhile. */
-        private String awaitChange(String known, Duration wait) throws SQLException {
-            // A turn of the handlers has a shorter lease than the one for which this process waits.
-            Predicate<String> isNews = holder -> holder.isEmpty()
-                    || holder.equals(owner)
-                    || (WriteLock.areHandlers(holder) && !WriteLock.areHandlers(known));
-            CompletableFuture<Optional<String>> change = client.awaitAsync(new DriverService.Holder(), isNews, wait);
-            try {
-                CompletableFuture.anyOf(change, cancellation).get();
-                return change.getNow(Optional.empty()).orElse("");
-            } catch (InterruptedException e) {
-                throw interrupted(e);
-            } catch (ExecutionException | CompletionException e) {
-                throw Errors.unavailable(new IllegalStateException(e.getMessage(), e.getCause()));
-            } finally {
-                change.cancel(false);
-            }
+            touch();
         }
 
         /** Ends a wait for the lock. Called by any thread. */
         void cancel() {
             cancellation.complete(true);
-            mutex.lock();
-            try {
-                mayBeFirst.signal();
-            } finally {
-                mutex.unlock();
-            }
-        }
-
-        private void requireNotCancelled() throws SQLException {
-            if (cancellation.isDone()) {
-                throw new SQLException("The statement was cancelled while it waited for the write lock.", "57014");
-            }
+            locked(mayBeFirst::signal);
         }
 
         /** Makes a call to the cluster, during which no other transaction of this process takes the lock away. */
@@ -185,11 +158,10 @@ final class LockQueue {
 
         /** Notes that the transaction is active, and renews its lease if that is due. Never blocks. */
         void touch() {
-            long nowNanos = System.nanoTime();
-            usedNanos = nowNanos;
-            if (isGranted && equals(current) && nowNanos - renewedNanos > lease.toNanos() / RENEWALS_PER_LEASE) {
-                renewedNanos = nowNanos;
-                CompletableFuture<?> unused = client.submitAsync(request()); // the commit notices a lost lock
+            if (equals(current)) {
+                long nowNanos = System.nanoTime();
+                usedNanos = nowNanos;
+                lock.renewIfDue(nowNanos);
             }
         }
 
@@ -197,49 +169,61 @@ final class LockQueue {
             hasWrites = areUncommitted;
         }
 
-        /** Notes that the leader has rejected a commit, so that the lock must be requested again. */
-        void noteLoss() {
-            isGranted = false;
+        /**
+         * Sends a commit, and gives the next transaction its turn. While another member waits, the commits of one turn
+         * travel together, so that the lock can move on after a single round trip.
+         *
+         * @return see {@link PendingCommits#add}
+         */
+        CompletableFuture<Boolean> send(Proposal proposal) {
+            CompletableFuture<Boolean> decision;
+            boolean isHeldBack;
+            mutex.lock();
+            try {
+                boolean endsTurn = equals(current) && !isLasting;
+                Afterwards afterwards = endsTurn ? lock.afterTransaction(!waiting.isEmpty()) : Afterwards.KEEP;
+                isHeldBack = endsTurn && afterwards == Afterwards.KEEP && lock.isWantedByOthers();
+                decision = lock.commit(proposal, afterwards);
+                if (endsTurn) {
+                    endTurn();
+                }
+            } finally {
+                mutex.unlock();
+            }
+            if (isHeldBack) {
+                Waits.awaitBriefly(decision, MAX_HOLD_BACK);
+            }
+            if (!decision.isDone()) {
+                pending.flush();
+            }
+            return decision;
         }
 
-        /** Gives up the lock, if the transaction still has its turn. */
+        /** Ends the transaction's turn, if it still has it. Otherwise its commit may have failed to release the lock. */
         void release() {
-            endTurn(this, /* unlocks= */ true);
-        }
-
-        /** Like {@link #release}, after a commit has released the replicated lock. */
-        void releaseAfterCommit() {
-            endTurn(this, /* unlocks= */ false);
-        }
-    }
-
-    private DriverService.Lock request() {
-        return new DriverService.Lock(owner, lease.toMillis());
-    }
-
-    private static Duration until(long endNanos) {
-        return Duration.ofNanos(Math.max(TimeUnit.MILLISECONDS.toNanos(1), endNanos - System.nanoTime()));
-    }
-
-    private void requireTime(long endNanos) throws SQLException {
-        if (endNanos - System.nanoTime() <= 0) {
-            throw Errors.conflict("The database is locked by " + describeHolder() + ", and busy_timeout has passed.");
+            if (turns == 0) {
+                return;
+            }
+            locked(() -> {
+                if (!equals(current)) {
+                    releaseIfUnused();
+                    return;
+                }
+                if (lock.afterTransaction(!waiting.isEmpty()) != Afterwards.KEEP) {
+                    lock.release();
+                }
+                endTurn();
+            });
         }
     }
 
-    private String describeHolder() {
-        String member = applied.get().holdingMember();
-        return member.isEmpty() ? "other writers" : "a transaction on " + member;
-    }
-
-    private void requireTime(long endNanos, RaftException failure) throws SQLException {
-        String holder = applied.get().holder();
-        boolean isHeldByAnother = !holder.isEmpty() && !holder.equals(owner);
-        if (isHeldByAnother) {
-            requireTime(endNanos);
+    private void locked(Runnable action) {
+        mutex.lock();
+        try {
+            action.run();
+        } finally {
+            mutex.unlock();
         }
-        throw Errors.unavailable(
-                "The transaction changed nothing, because its member cannot reach a majority or has stopped.", failure);
     }
 
     private void awaitTurn(Claim claim, long endNanos) throws SQLException {
@@ -252,25 +236,23 @@ final class LockQueue {
             }
             waiting.add(claim);
             while (nanosUntilTurn(claim) > 0) {
-                claim.requireNotCancelled();
-                requireTime(endNanos);
+                if (claim.cancellation.isDone()) {
+                    throw Errors.cancelledWait();
+                }
+                lock.requireTime(endNanos);
                 long unused =
                         claim.mayBeFirst.awaitNanos(Math.min(nanosUntilTurn(claim), endNanos - System.nanoTime()));
             }
             claim.usedNanos = System.nanoTime();
             current = claim;
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Errors.interrupted("the write lock", e);
         } finally {
             waiting.remove(claim);
             signalFirst();
+            releaseIfUnused();
             mutex.unlock();
         }
-    }
-
-    private static SQLException interrupted(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new SQLException("The thread was interrupted while it waited for the write lock.", "57014", cause);
     }
 
     /**
@@ -285,6 +267,7 @@ final class LockQueue {
                     "55006",
                     Codes.SQLITE_BUSY);
         }
+        claim.usedNanos = System.nanoTime();
         current = claim;
     }
 
@@ -297,23 +280,14 @@ final class LockQueue {
         if (holder == null) {
             return 0;
         }
-        return lease.toNanos() - (holder.isCalling ? 0 : System.nanoTime() - holder.usedNanos);
+        return lock.lease.toNanos() - (holder.isCalling ? 0 : System.nanoTime() - holder.usedNanos);
     }
 
-    private void endTurn(Claim claim, boolean unlocks) {
-        mutex.lock();
-        try {
-            if (!claim.equals(current)) {
-                return;
-            }
-            if (unlocks) { // under the mutex, so that it precedes the next transaction's request
-                CompletableFuture<?> unused = client.submitAsync(new DriverService.Unlock(owner));
-            }
-            current = null;
-            signalFirst();
-        } finally {
-            mutex.unlock();
-        }
+    private void endTurn() {
+        current = null;
+        idleSinceNanos = System.nanoTime();
+        signalFirst();
+        releaseIfUnused();
     }
 
     private void signalFirst() {
@@ -321,5 +295,32 @@ final class LockQueue {
         if (first != null) {
             first.mayBeFirst.signal();
         }
+    }
+
+    /** Called on the state machine thread, when another member or a handler may have asked for the lock. */
+    void onLockChange() {
+        if (lock.isHeld() && lock.isWantedByOthers()) {
+            locked(this::releaseIfUnused);
+        }
+    }
+
+    /** Without a transaction, the member keeps the lock only briefly, and only until another asks for it. */
+    private void releaseIfUnused() {
+        if (current != null || !waiting.isEmpty()) {
+            return;
+        }
+        long leftNanos = idleSinceNanos + MAX_IDLE_NANOS - System.nanoTime();
+        if (leftNanos <= 0 || !lock.hasTicket() || (lock.isHeld() && lock.isWantedByOthers())) {
+            lock.release();
+        } else if (!hasIdleTimer) {
+            hasIdleTimer = true;
+            CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS, this::locked)
+                    .execute(this::onIdleTimer);
+        }
+    }
+
+    private void onIdleTimer() {
+        hasIdleTimer = false;
+        releaseIfUnused();
     }
 }

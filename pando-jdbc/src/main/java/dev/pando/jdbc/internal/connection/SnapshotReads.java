@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.store.Snapshot;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +28,10 @@ final class SnapshotReads {
     /**
      * Returns whether all reads have the same results on a state.
      *
-     * @param head the number of that state's last commit
      * @param onState runs a read on that state
      */
-    boolean holdAt(long head, Function<Step<?>, Outcome<?>> onState) {
-        if (snapshot == null || snapshot.head == head) {
+    boolean holdAt(Head head, Function<Step<?>, Outcome<?>> onState) {
+        if (snapshot == null || snapshot.head.equals(head)) {
             return true;
         }
         if (!reads.isComplete()) {

@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
-import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.Consistency;
+import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.Snapshot;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
@@ -8,13 +9,16 @@ import dev.pando.sqlite.internal.transactional.Recording;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteException;
 
 /**
- * One transaction of a connection, or one statement in auto-commit mode. Until its first write, it reads a snapshot.
- * From then on, it works on a {@link Draft}, which its commit sends to the leader. One thread uses it at a time.
+ * One transaction of a connection, or one statement in auto-commit mode. Until its first write, it reads a snapshot,
+ * unless it must see pending commits. From then on, it works on a {@link Draft}, which its commit sends to the leader.
+ * One thread uses it at a time.
  */
 final class Transaction {
     private final Database database;
@@ -22,14 +26,16 @@ final class Transaction {
     private final Recording.State start;
     private final BooleanSupplier isCancelled;
     private final LockQueue.Claim claim;
-    private final boolean keepsLock;
     private final SnapshotReads reads = new SnapshotReads();
-    private final Draft draft;
+    private Draft draft;
 
     /** Whether each statement needs the write lock. */
     private boolean isLocking;
 
     private boolean hasWritten;
+
+    /** Whether the transaction has read without the lock. */
+    private boolean hasBarrier;
 
     /** How long the current statement waits for the write lock. */
     private Duration lockTimeout;
@@ -49,10 +55,13 @@ final class Transaction {
         this.start = start;
         this.lockTimeout = options.busyTimeout();
         this.isCancelled = isCancelled;
-        this.claim = kept == null ? database.lock.new Claim() : kept;
-        this.keepsLock = kept != null;
-        this.isLocking = keepsLock;
-        this.draft = new Draft(database, start, reads, options, this::shouldStop);
+        this.claim = kept == null ? database.queue.new Claim(/* isLasting= */ false) : kept;
+        this.isLocking = claim.isLasting();
+        this.draft = newDraft();
+    }
+
+    private Draft newDraft() {
+        return new Draft(database, start, reads, claim, options, this::shouldStop);
     }
 
     private boolean shouldStop() {
@@ -73,7 +82,7 @@ final class Transaction {
 
     /** Returns whether a statement has read or written. */
     boolean isStarted() {
-        return hasWritten || failure != null || reads.snapshot() != null;
+        return hasWritten || failure != null || reads.snapshot() != null || draft.base() != null;
     }
 
     void setLockTimeout(Duration timeout) {
@@ -95,9 +104,9 @@ final class Transaction {
     /** An application runs its transaction again after this error, so nothing of the first run may remain. */
     private void holdLock() throws SQLException {
         try {
-            claim.hold(lockTimeout, /* outwaitsOthers= */ keepsLock);
+            claim.hold(lockTimeout);
         } catch (SQLException e) {
-            if (hasWritten || reads.snapshot() != null) {
+            if (isStarted()) {
                 failure = e;
                 end();
             }
@@ -137,32 +146,62 @@ final class Transaction {
 
     <T> T read(Step<T> step) throws SQLException {
         beforeStatement();
-        if (hasWritten) {
-            return onDraft(() -> draft.run(step)).get();
+        Optional<Outcome<T>> drafted = readDraftIfNeeded(step);
+        if (drafted.isPresent()) {
+            return drafted.get().get();
         }
         Snapshot snapshot = snapshot();
         reads.add(step);
         return step.run(snapshot.pool(), snapshot);
     }
 
-    /** Starts a {@code SELECT}. After a write, the draft may be dropped at any time, so the whole result is read at once. */
+    /** Starts a {@code SELECT}. A draft may be dropped at any time, so there the whole result is read at once. */
     Backend.Opened open(String sql, List<@Nullable Object> values, long maxRows) throws SQLException {
-        if (hasWritten) {
-            return new Backend.Opened(
-                    null, read(Step.reading(sql, values, maxRows)).rows());
-        }
         beforeStatement();
+        Optional<Outcome<Backend.Result>> drafted = readDraftIfNeeded(Step.reading(sql, values, maxRows));
+        if (drafted.isPresent()) {
+            return new Backend.Opened(null, drafted.get().get().rows());
+        }
         Snapshot snapshot = snapshot();
         reads.add(new StreamedRead(sql, values, maxRows));
         return new Backend.Opened(SnapshotCursor.open(snapshot, sql, values, maxRows), null);
     }
 
+    /** Returns an empty value if a snapshot has the transaction's state. */
+    private <T> Optional<Outcome<T>> readDraftIfNeeded(Step<T> step) throws SQLException {
+        if (!hasWritten) {
+            if (!isLocking || reads.snapshot() != null) {
+                return Optional.empty();
+            }
+            Optional<Outcome<T>> onPending = onDraft(() -> draft.runIfPending(step));
+            if (onPending.isPresent()) {
+                return onPending;
+            }
+            boolean hasSnapshot = tryToBeginSnapshot();
+            if (hasSnapshot) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(onDraft(() -> draft.run(step)));
+    }
+
+    /** Returns false if the draft has shown the application another state than the applied one. */
+    private boolean tryToBeginSnapshot() throws SQLException {
+        Snapshot snapshot = takeSnapshot();
+        Chain seen = draft.base();
+        if (seen != null && !seen.tip().equals(snapshot.head)) {
+            snapshot.removeUser();
+            return false;
+        }
+        reads.begin(snapshot);
+        return true;
+    }
+
     private Snapshot snapshot() throws SQLException {
         Snapshot snapshot = reads.snapshot();
         if (snapshot == null) {
-            if (!isLocking) { // the grant of the lock is a barrier too
-                database.barrier(options.busyTimeout());
-            }
+            database.barrier(options.consistency(), options.busyTimeout());
+            hasBarrier = true;
             snapshot = takeSnapshot();
             reads.begin(snapshot);
         }
@@ -179,6 +218,47 @@ final class Transaction {
         hasWritten = true;
         claim.noteWrites(true);
         return onDraft(() -> draft.run(step)).get();
+    }
+
+    /**
+     * Runs and commits a write in auto-commit mode. The application sees nothing of it before the commit, so it needs no
+     * lock beforehand. If the leader rejects it, or an outdated state may have caused its error, it runs again.
+     */
+    <T> T writeAlone(Step<T> step) throws SQLException {
+        if (claim.isLasting()) {
+            return write(step);
+        }
+        claim.holdOrGuess(lockTimeout);
+        long endNanos = System.nanoTime() + options.busyTimeout().toNanos();
+        while (true) {
+            Optional<T> result = tryAlone(step);
+            draft.discard();
+            draft = newDraft();
+            if (result.isPresent()) {
+                return result.get();
+            }
+            if (claim.isGranted()) {
+                requireTime(endNanos);
+            }
+            claim.holdByGrant(lockTimeout);
+        }
+    }
+
+    private <T> Optional<T> tryAlone(Step<T> step) throws SQLException {
+        T result;
+        Proposal proposal;
+        try {
+            result = draft.run(step).get();
+            proposal = draft.finish();
+        } catch (SQLException e) {
+            boolean mayFollowFromData = e instanceof SQLiteException;
+            if (Errors.isConflict(e) || (mayFollowFromData && !claim.isGranted())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+        boolean isAccepted = submit(proposal);
+        return isAccepted ? Optional.of(result) : Optional.empty();
     }
 
     /** Adds a step that has no result, and that only matters once the transaction writes. */
@@ -227,44 +307,62 @@ final class Transaction {
         long endNanos = System.nanoTime() + options.busyTimeout().toNanos();
         while (hasWritten) {
             beforeStatement();
-            DriverService.Commit commit = onDraft(() -> draft.finish(database.lock.owner, keepMs()));
-            if (commit.changes().length == 0) {
-                return;
+            Proposal proposal = onDraft(draft::finish);
+            if (proposal.isEmpty()) {
+                break;
             }
-            boolean isAccepted = claim.call(() -> submit(commit));
+            boolean isAccepted = submit(proposal);
             if (isAccepted) {
-                if (!keepsLock) {
-                    claim.releaseAfterCommit();
-                }
                 return;
             }
-            if (endNanos - System.nanoTime() < 0) {
-                throw Errors.conflict("Other transactions kept taking the write lock, and busy_timeout has passed.");
-            }
-            claim.noteLoss();
+            requireTime(endNanos);
+        }
+        confirmReads();
+    }
+
+    private static void requireTime(long endNanos) throws SQLException {
+        if (endNanos - System.nanoTime() < 0) {
+            throw Errors.conflict("Other transactions kept taking the write lock, and busy_timeout has passed.");
         }
     }
 
-    private long keepMs() {
-        return keepsLock ? database.lock.lease.toMillis() : 0;
+    private boolean submit(Proposal proposal) throws SQLException {
+        Duration timeout = options.busyTimeout().plus(proposal.replayTime());
+        return claim.call(() -> Waits.awaitCommit(claim.send(proposal), timeout));
     }
 
-    private boolean submit(DriverService.Commit commit) throws SQLException {
-        try {
-            return database.client.submit(commit, options.busyTimeout().plus(draft.replayTime()));
-        } catch (RuntimeException e) {
-            throw Errors.ofCommit(e);
+    /**
+     * Ends a transaction that commits no changes. The application may act on what it has read, so this returns only once
+     * that state is durable, and the leader has confirmed a lock that the transaction has not requested itself.
+     */
+    void confirmReads() throws SQLException {
+        Chain drafted = draft.base();
+        Snapshot snapshot = reads.snapshot();
+        Chain seen = drafted == null && snapshot != null ? new Chain(List.of(), snapshot.head) : drafted;
+        if (seen == null || failure != null || !isLocking) {
+            return;
+        }
+        draft.discard();
+        boolean isConfirmed;
+        if (options.consistency() == Consistency.LINEARIZABLE && !hasBarrier && claim.reliesOnClock()) {
+            isConfirmed = Waits.await(claim.send(Proposal.ofReads(seen.tip())), options.busyTimeout());
+        } else {
+            end();
+            isConfirmed = Waits.awaitPending(seen, options.busyTimeout());
+        }
+        if (!isConfirmed) {
+            throw Errors.outdatedReads();
         }
     }
 
-    /** Rolls back whatever is not committed, and releases the lock. Open results stay readable. */
+    /** Rolls back whatever is not committed, and ends the turn. Open results stay readable. */
     void end() {
         try {
             draft.discard();
         } finally {
             reads.end();
             claim.noteWrites(false);
-            if (!keepsLock) {
+            if (!claim.isLasting()) {
                 claim.release();
             }
         }

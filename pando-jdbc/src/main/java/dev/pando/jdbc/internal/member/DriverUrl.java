@@ -1,11 +1,13 @@
 package dev.pando.jdbc.internal.member;
 
+import dev.pando.Consistency;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
 import dev.pando.sqlite.internal.connection.Extensions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
@@ -26,6 +28,8 @@ public record DriverUrl(
 
     private static final String BUSY_TIMEOUT = "busy_timeout";
     private static final String STATEMENT_TIMEOUT = "statement-timeout";
+
+    private static final String CONSISTENCY = "consistency";
 
     /** Longer than a lease and an election together, unlike sqlite-jdbc's default. */
     private static final String DEFAULT_BUSY_TIMEOUT_MS = "30000";
@@ -58,6 +62,7 @@ public record DriverUrl(
             }
         }
         Object statementTimeout = Objects.requireNonNullElse(all.remove(STATEMENT_TIMEOUT), "30s");
+        Object consistency = Objects.requireNonNullElse(all.remove(CONSISTENCY), "linearizable");
         Duration busyTimeout =
                 MemberOptions.durationOf(BUSY_TIMEOUT, all.getProperty(BUSY_TIMEOUT, DEFAULT_BUSY_TIMEOUT_MS));
         DatabaseOptions plain = DatabaseOptions.DEFAULT.withForeignKeys(false); // as in sqlite-jdbc
@@ -67,9 +72,19 @@ public record DriverUrl(
                 chosen.enforcesForeignKeys(),
                 chosen.settings(),
                 busyTimeout,
-                MemberOptions.durationOf(STATEMENT_TIMEOUT, statementTimeout.toString()));
+                MemberOptions.durationOf(STATEMENT_TIMEOUT, statementTimeout.toString()),
+                consistencyOf(consistency.toString()));
         DatabaseOptions database = new DatabaseOptions(false, 0, chosen.dateProperties(), Extensions.NONE);
         return new DriverUrl(
                 Path.of(parts[0].strip()).toAbsolutePath().normalize(), Map.copyOf(member), database, connection);
+    }
+
+    private static Consistency consistencyOf(String value) {
+        try {
+            return Consistency.valueOf(value.strip().toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "The option " + CONSISTENCY + " must be linearizable, lease or local, but is '" + value + "'.", e);
+        }
     }
 }

@@ -45,7 +45,17 @@ public final class EmbeddedMember {
 
     /** Returns the declaration of the store that this member's connections use. */
     public DriverProvider database(DriverUrl url) {
-        return new DriverProvider(DriverService.SERVICE, url.forHandlers(), opened -> store = opened);
+        return new DriverProvider(DriverService.SERVICE, url.forHandlers(), this::onOpen);
+    }
+
+    private void onOpen(DriverStore opened) {
+        opened.onLockChange(() -> {
+            Running current = running;
+            if (current != null) {
+                current.database.onLockChange();
+            }
+        });
+        store = opened;
     }
 
     /** Starts the member unless it is running, and returns its database. */
@@ -162,6 +172,7 @@ public final class EmbeddedMember {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            database.releaseLock();
             member.close();
         }
     }
@@ -181,12 +192,13 @@ public final class EmbeddedMember {
         mutex.lock();
         try {
             Running stopped = running;
-            running = null;
             if (stopped != null) {
                 removeHook(stopped.shutdownHook);
+                stopped.database.releaseLock();
                 stopped.member.close();
             }
         } finally {
+            running = null;
             mutex.unlock();
         }
     }

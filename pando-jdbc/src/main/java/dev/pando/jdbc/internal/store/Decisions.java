@@ -21,18 +21,14 @@ final class Decisions {
     private final SharedWriter writer;
     private final boolean handlersHaveForeignKeys;
 
-    /** The number of the last applied commit. */
-    private final long appliedHead;
-
-    /** The number of the last commit, including those of the batch so far. A handler's changes count as one. */
-    private long head;
+    /** The latest state, including the commits of the batch so far. A handler's changes count as one. */
+    private Head head;
 
     private WriteLock lock;
 
-    Decisions(SharedWriter writer, boolean handlersHaveForeignKeys, long head, WriteLock lock) {
+    Decisions(SharedWriter writer, boolean handlersHaveForeignKeys, Head head, WriteLock lock) {
         this.writer = writer;
         this.handlersHaveForeignKeys = handlersHaveForeignKeys;
-        this.appliedHead = head;
         this.head = head;
         this.lock = lock;
     }
@@ -61,31 +57,38 @@ final class Decisions {
     }
 
     private SharedStore.Evaluated change(WriteLock next, @Nullable Object result) {
-        byte[] changes = next.equals(lock) ? NO_CHANGES : new DriverChanges(next.encode(), 0, NO_CHANGES).encode();
+        byte[] changes = next.equals(lock) ? NO_CHANGES : new DriverChanges(next.encode(), 0, 0, NO_CHANGES).encode();
         lock = next;
         return new SharedStore.Evaluated(result, changes);
     }
 
     /** Every accepted transaction has run on exactly its predecessor's state, which makes all of them serializable. */
     private SharedStore.Evaluated commit(Attempt attempt, DriverService.Commit commit, long nowMs) {
-        // A member drafts only on an applied state, so a batch has at most one commit.
-        if (commit.base() > appliedHead || commit.changes().length == 0) {
-            throw new CommandRejectedException("The commit was not drafted by Pando's driver.");
-        }
         boolean isLockedOut = !lock.holder().isEmpty() && !lock.holder().equals(commit.owner());
-        if (commit.base() != head || isLockedOut || !fitsBatch(new ChangesReader(commit.changes()).hasForeignKeys())) {
+        if (!commit.base().equals(head) || isLockedOut || !fitsBatch(commit)) {
             return new SharedStore.Evaluated(false, NO_CHANGES);
         }
         long appliedMs = nowMs + commit.replayMs(); // the next lease must not pass while the members apply this commit
-        WriteLock next = commit.keepMs() > 0
-                ? lock.requestedBy(new WriteLock.Request(commit.owner(), commit.keepMs()), appliedMs)
-                : lock.without(commit.owner(), appliedMs);
-        byte[] changes = new DriverChanges(next.encode(), commit.dateMs(), commit.changes()).encode();
+        WriteLock.Request request = new WriteLock.Request(commit.owner(), commit.leaseMs());
+        WriteLock next =
+                switch (commit.afterwards()) {
+                    case RELEASE -> lock.without(commit.owner(), appliedMs);
+                    case KEEP -> lock.requestedBy(request, appliedMs);
+                    case PASS -> lock.without(commit.owner(), appliedMs).requestedBy(request, appliedMs);
+                };
+        if (commit.changes().length == 0) {
+            return change(next, true);
+        }
+        byte[] changes = new DriverChanges(next.encode(), commit.tag(), commit.dateMs(), commit.changes()).encode();
         attempt.checkLimits(changes.length);
         writer.reserve().verify(attempt, commit.changes(), commit.dateMs());
-        head++;
+        head = commit.head();
         lock = next;
         return new SharedStore.Evaluated(true, changes);
+    }
+
+    private boolean fitsBatch(DriverService.Commit commit) {
+        return commit.changes().length == 0 || fitsBatch(new ChangesReader(commit.changes()).hasForeignKeys());
     }
 
     private boolean fitsBatch(boolean hasForeignKeys) {
@@ -105,7 +108,7 @@ final class Decisions {
         requireLevel(attempt);
         byte[] changes = writer.reserve().evaluate(attempt, handler);
         if (changes.length > 0) {
-            head++;
+            head = head.afterHandler();
         }
         return changes;
     }

@@ -28,17 +28,40 @@ public final class DriverService {
     /** Releases the write lock, or stops waiting for it. */
     public record Unlock(String owner) implements Command<Void>, SharedStore.Request {}
 
+    /** What becomes of the lock when a commit is accepted. */
+    public enum Afterwards {
+        RELEASE,
+        KEEP,
+        /** The next in the queue receives it, and the owner waits for it again. */
+        PASS
+    }
+
     /**
      * Commits a transaction. Returns false, and changes nothing, if the database has changed or another process has the
      * lock.
      *
-     * @param base the number of the last commit before the transaction
+     * @param base the state on which the transaction has run
+     * @param tag see {@link Head#tag}
+     * @param changes empty if the transaction has only read, and needs proof that its state is still the latest
      * @param replayMs how long the leader and then another member may need to repeat the statements
-     * @param keepMs the lease with which the owner keeps the lock; 0 to release it
+     * @param leaseMs the owner's next lease, unless it releases the lock
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Commit(String owner, long base, long dateMs, byte[] changes, long replayMs, long keepMs)
-            implements Command<Boolean>, SharedStore.Request {}
+    public record Commit(
+            String owner,
+            Head base,
+            long tag,
+            long dateMs,
+            byte[] changes,
+            long replayMs,
+            Afterwards afterwards,
+            long leaseMs)
+            implements Command<Boolean>, SharedStore.Request {
+        /** Returns the state after this commit. */
+        public Head head() {
+            return changes.length == 0 ? base : base.next(tag);
+        }
+    }
 
     /** Returns {@link WriteLock#activeHolder}. The driver also uses it as a barrier. */
     public record Holder() implements Query<String>, SharedStore.Request {}

@@ -1,6 +1,5 @@
 package dev.pando.jdbc.internal.store;
 
-import dev.pando.Codec;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
 import dev.pando.internal.service.AbandonableRun;
@@ -35,10 +34,8 @@ import org.jspecify.annotations.Nullable;
  * its {@link #snapshots}, and may read the lock and the head. The other methods run on the state machine thread.
  */
 public final class DriverStore implements EffectStore<Connection, Connection>, SharedStore, Browsable {
-    /** The records of the lock and the last commit. Their names sort before those of the request keys' expiries. */
+    /** The record of the lock. Its name sorts before those of the request keys' expiries. */
     private static final String LOCK = "lock";
-
-    static final String HEAD = "head";
 
     /** The application's declaration, which includes the {@link DriverService}. */
     public final Service service;
@@ -51,13 +48,22 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     private final DeferredRecords records;
     private final Exports exports;
 
+    /** The lock after the last batch, so that an application thread never sees a grant before the commits ahead of it. */
     private volatile WriteLock lock;
 
-    /** When this member applied the grant to the current holder. */
+    /** The lock after the running batch so far. */
+    private WriteLock appliedLock;
+
+    /** When this member applied the grant to the current holder, or that holder's last commit. */
     private volatile long grantedNanos = System.nanoTime();
 
-    /** The number of applied commits, which names the same state on every member. Changed while no draft runs. */
-    private volatile long head;
+    /** The state after the last batch. Changed while no draft runs. */
+    private volatile Head head;
+
+    /** The state after the running batch so far. */
+    private Head applied;
+
+    private volatile Runnable lockListener = () -> {};
 
     /** Null except during the leader's evaluation of a batch. */
     private @Nullable Decisions decisions;
@@ -70,25 +76,28 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         this.service = service;
         handlersHaveForeignKeys = options.enforcesForeignKeys();
         database = new RecordedDatabase(context, DatabaseFiles.DATA, options);
-        writer = new SharedWriter(database);
+        writer = new SharedWriter(database, this::head);
         snapshots = new Snapshots(database::openForReading);
         exports = new Exports(snapshots);
         records = new DeferredRecords(database.records(), writer);
         byte[] storedLock = records.read(LOCK);
         lock = storedLock == null ? WriteLock.FREE : WriteLock.decode(storedLock);
-        head = headIn(records.read(HEAD));
-    }
-
-    static long headIn(byte @Nullable [] record) {
-        return record == null ? 0 : Codec.longs().decode(record);
+        appliedLock = lock;
+        applied = Head.decode(records.read(Head.RECORD));
+        head = applied;
     }
 
     public WriteLock lock() {
         return lock;
     }
 
-    public long head() {
+    public Head head() {
         return head;
+    }
+
+    /** @param listener runs on the state machine thread after each batch and when the store closes, and must not block */
+    public void onLockChange(Runnable listener) {
+        lockListener = listener;
     }
 
     @Override
@@ -152,32 +161,35 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     @Override
     public void apply(byte[] encoded, long leaderDateMs) {
         if (encoded[0] != DriverChanges.FORMAT) { // a handler's changes
-            applyCommit(encoded, leaderDateMs);
+            applyCommit(encoded, leaderDateMs, applied.afterHandler());
             return;
         }
         DriverChanges changes = DriverChanges.decode(encoded);
-        if (changes.statements().length > 0) {
-            applyCommit(changes.statements(), changes.dateMs());
+        boolean isCommit = changes.statements().length > 0;
+        if (isCommit) {
+            applyCommit(changes.statements(), changes.dateMs(), applied.next(changes.tag()));
         }
         records.write(Map.of(LOCK, changes.lock()), List.of());
         WriteLock next = WriteLock.decode(changes.lock());
-        if (next.sinceMs() != lock.sinceMs() || !next.holder().equals(lock.holder())) {
+        if (isCommit
+                || next.sinceMs() != appliedLock.sinceMs()
+                || !next.holder().equals(appliedLock.holder())) {
             grantedNanos = System.nanoTime();
         }
-        lock = next;
+        appliedLock = next;
     }
 
-    private void applyCommit(byte[] statements, long dateMs) {
+    private void applyCommit(byte[] statements, long dateMs, Head next) {
         hasCommit = true;
+        snapshots.beforeChange();
         try {
             writer.reserve().apply(statements, dateMs);
         } catch (RuntimeException | Error e) {
             writer.stopLending(); // the member halts, which the waiting transactions must learn
             throw e;
         }
-        long next = head + 1;
-        head = next;
-        records.write(Map.of(HEAD, Codec.longs().encode(next)), List.of());
+        applied = next;
+        records.write(Map.of(Head.RECORD, next.encode()), List.of());
     }
 
     /** A batch that only changes the lock leaves the database and any draft alone. */
@@ -189,12 +201,16 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         }
         snapshots.endIdle();
         exports.endIdle();
+        lock = appliedLock;
+        lockListener.run();
     }
 
     private void save() {
+        snapshots.beforeChange();
         records.save();
         writer.reserve().endBatch();
-        snapshots.noteReloads(database.schemaReloads());
+        snapshots.afterChange(database.schemaReloads());
+        head = applied;
         writer.release();
     }
 
@@ -261,6 +277,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     @Override
     public void close() {
         writer.stopLending();
+        lockListener.run();
         snapshots.close();
         exports.close();
         try (database) {

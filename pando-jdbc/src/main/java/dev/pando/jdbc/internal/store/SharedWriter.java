@@ -11,18 +11,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shares a member's one writing connection. The state machine thread evaluates and applies on it. In between,
  * application threads borrow it, one statement at a time. What they leave there is a <i>draft</i>, which is rolled back
- * whenever another thread needs the connection. Thread-safe.
+ * whenever another thread needs the connection. Beneath the draft lie the member's pending commits, which are repeated
+ * after such a rollback. Thread-safe.
  */
 public final class SharedWriter {
     private final RecordedDatabase database;
+    private final Supplier<Head> applied;
 
     /** Guards the database. It is fair, so that a long transaction lets the state machine thread in. */
     private final ReentrantLock mutex = new ReentrantLock(true);
 
     private final Condition isFree = mutex.newCondition();
 
-    /** The transaction whose draft is in the connection; null if there is none. Guarded by the mutex. */
-    private @Nullable Drafter drafter;
+    /** The transaction whose draft is in the connection; null if there is none. Changed under the mutex. */
+    private volatile @Nullable Drafter drafter;
+
+    /** The state beneath any draft; null if no application thread has left anything. Guarded by the mutex. */
+    private @Nullable Head base;
 
     /**
      * Whether the state machine thread has a batch in the connection. It cannot hold the mutex instead, because another
@@ -34,11 +39,15 @@ public final class SharedWriter {
 
     /** Work on the writing connection. */
     public interface Loan<T> {
-        /** @param hasDraft whether the borrower's draft is still in the connection */
-        T run(RecordedDatabase database, boolean hasDraft) throws SQLException;
+        /**
+         * @param beneath what the connection holds beneath the draft
+         * @param hasDraft whether the borrower's draft is still in the connection, and on that same state
+         */
+        T run(RecordedDatabase database, Chain beneath, boolean hasDraft) throws SQLException;
     }
 
-    SharedWriter(RecordedDatabase database) {
+    SharedWriter(RecordedDatabase database, Supplier<Head> applied) {
+        this.applied = applied;
         this.database = database;
     }
 
@@ -49,54 +58,79 @@ public final class SharedWriter {
     }
 
     /** Lends out the connection. Returns an empty value if the store is closed. Any failure drops the draft. */
-    public <T> Optional<T> lendTo(Drafter borrower, Loan<T> loan) throws SQLException {
+    public <T> Optional<T> lendTo(Drafter borrower, Chain wanted, Loan<T> loan) throws SQLException {
         mutex.lock();
         try {
             while (isReserved && !isClosed) {
                 isFree.awaitUninterruptibly();
             }
-            return isClosed ? Optional.empty() : Optional.of(run(borrower, loan));
+            if (isClosed) {
+                return Optional.empty();
+            }
+            return Optional.of(run(borrower, Chain.of(applied.get(), wanted.commits()), loan));
         } finally {
             mutex.unlock();
         }
     }
 
-    private <T> T run(Drafter borrower, Loan<T> loan) throws SQLException {
-        boolean hasDraft = borrower.equals(drafter);
-        if (!hasDraft) {
-            dropDraft();
+    private <T> T run(Drafter borrower, Chain chain, Loan<T> loan) throws SQLException {
+        boolean hasBase = chain.tip().equals(base);
+        boolean hasDraft = hasBase && borrower.equals(drafter);
+        if (!hasDraft && (!hasBase || drafter != null)) {
+            clear();
         }
-        drafter = null;
+        drafter = borrower;
         try {
-            T result = loan.run(database, hasDraft);
-            drafter = borrower;
-            return result;
+            if (base == null) {
+                base = chain.tip();
+                chain.commits().forEach(pending -> repeat(pending.commit()));
+            }
+            return loan.run(database, chain, hasDraft);
         } catch (SQLException | RuntimeException | Error e) {
-            database.rollBack();
+            drafter = null;
+            clear();
             throw e;
         }
     }
 
-    /** Rolls back a transaction's draft, if it is still in the connection. */
+    private void repeat(DriverService.Commit commit) {
+        database.repeat(commit.changes(), commit.dateMs());
+    }
+
+    /** Notes that the draft has become a pending commit, on which the next draft can build. Called during a loan. */
+    public void keepAs(Head head) {
+        drafter = null;
+        base = head;
+    }
+
+    /** Rolls back a transaction's draft, if it is still in the connection. Otherwise it waits for no other draft. */
     public void discard(Drafter ended) {
+        if (!ended.equals(drafter)) {
+            return;
+        }
         locked(() -> {
             if (ended.equals(drafter) && !isClosed) {
                 drafter = null;
-                database.rollBack();
+                clear();
             }
             return true;
         });
     }
 
-    private void dropDraft() {
+    /** Rolls back the draft and the pending commits. */
+    private void clear() {
+        if (base == null) {
+            return;
+        }
         Drafter dropped = drafter;
-        if (dropped != null) {
-            drafter = null;
-            try {
+        drafter = null;
+        base = null;
+        try {
+            if (dropped != null) {
                 dropped.beforeDrop();
-            } finally {
-                database.rollBack();
             }
+        } finally {
+            database.rollBack();
         }
     }
 
@@ -120,7 +154,7 @@ public final class SharedWriter {
     RecordedDatabase reserve() {
         if (!isReserved) {
             locked(() -> {
-                dropDraft();
+                clear();
                 isReserved = true;
                 return true;
             });

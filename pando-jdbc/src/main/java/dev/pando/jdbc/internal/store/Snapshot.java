@@ -18,8 +18,7 @@ import org.sqlite.SQLiteConnection;
  * connection uses it, but the state machine thread may {@linkplain #end end} it at any time.
  */
 public final class Snapshot implements Backend {
-    /** The number of the last commit that this state includes. */
-    public final long head;
+    public final Head head;
 
     private final Snapshots owner;
     private final SnapshotReader reader;
@@ -38,7 +37,7 @@ public final class Snapshot implements Backend {
     Snapshot(Snapshots owner, SnapshotReader reader, Recording.State connection, BooleanSupplier shouldStop) {
         this.owner = owner;
         this.reader = reader;
-        this.head = reader.pin();
+        this.head = reader.head();
         reader.connection = connection;
         reader.shouldStop = () -> {
             usedNanos = System.nanoTime();
@@ -110,8 +109,8 @@ public final class Snapshot implements Backend {
     private synchronized void giveBack(boolean isEnded) {
         if (!isReturned) {
             isReturned = true;
-            boolean isReusable = !isEnded && reader.unpin();
-            owner.giveBack(this, reader, isReusable);
+            reader.shouldStop = () -> false;
+            owner.giveBack(this, reader, /* isReusable= */ !isEnded);
         }
     }
 }

@@ -7,8 +7,10 @@ import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A read-only connection that serves one {@link Snapshot} at a time. */
 final class SnapshotReader {
@@ -23,6 +25,12 @@ final class SnapshotReader {
     Recording.State connection = new Recording.State(false, 0, 0, 0);
 
     BooleanSupplier shouldStop = () -> false;
+
+    /** The value of the owner's count of changes before the reader was pinned. */
+    long pinnedAtChanges;
+
+    /** The state that the open transaction sees; null if there is none. */
+    private @Nullable Head pinned;
 
     private long schemaVersion = Long.MIN_VALUE;
 
@@ -50,22 +58,33 @@ final class SnapshotReader {
         function.defineOn(link, name, 0, 0);
     }
 
-    /** Begins a transaction, and returns the number of the last commit that it sees. */
-    long pin() {
+    Head head() {
+        return Objects.requireNonNull(pinned);
+    }
+
+    /** Begins a transaction, unless one is open. */
+    void pin(long changes) {
+        if (pinned != null) {
+            return;
+        }
+        pinnedAtChanges = changes;
         link.run("BEGIN");
         List<byte[]> head =
-                link.query("SELECT value FROM pando_records WHERE name = ?", row -> row.getBytes(1), DriverStore.HEAD);
+                link.query("SELECT value FROM pando_records WHERE name = ?", row -> row.getBytes(1), Head.RECORD);
         long found = link.count("PRAGMA schema_version");
         if (found != schemaVersion) {
             pool.clear(); // the driver keeps a statement's number of columns
             schemaVersion = found;
         }
-        return DriverStore.headIn(head.isEmpty() ? null : head.get(0));
+        pinned = Head.decode(head.isEmpty() ? null : head.get(0));
     }
 
-    /** Ends the transaction. Returns false if that has failed. */
+    /** Ends any transaction. Returns false if that has failed. */
     boolean unpin() {
-        shouldStop = () -> false;
+        if (pinned == null) {
+            return true;
+        }
+        pinned = null;
         try {
             link.execute("ROLLBACK");
             return true;

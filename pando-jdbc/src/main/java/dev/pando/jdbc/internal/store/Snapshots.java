@@ -3,15 +3,19 @@ package dev.pando.jdbc.internal.store;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the read-only connections on which application threads take {@link Snapshot}s. Thread-safe. */
+/**
+ * Keeps the read-only connections on which application threads take {@link Snapshot}s. Pinning a state costs more than
+ * a short query, so an idle connection stays pinned until the database changes. Thread-safe.
+ */
 public final class Snapshots {
     private static final int MAX_IDLE = 16;
 
@@ -19,7 +23,13 @@ public final class Snapshots {
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     private final Supplier<Link> opener;
-    private final Deque<SnapshotReader> idle = new LinkedBlockingDeque<>(MAX_IDLE);
+
+    /** Guarded by this. */
+    private final Deque<SnapshotReader> idle = new ArrayDeque<>();
+
+    /** Counts the beginnings and the ends of changes, so it is odd while the database changes. */
+    private final AtomicLong changes = new AtomicLong();
+
     private final Set<Snapshot> open = ConcurrentHashMap.newKeySet();
     private volatile long schemaReloads;
     private volatile boolean isClosed;
@@ -38,6 +48,7 @@ public final class Snapshots {
         try {
             reader = isClosed ? null : takeReader();
             if (reader != null) {
+                reader.pin(changes.get());
                 Snapshot snapshot = new Snapshot(this, reader, connection, shouldStop);
                 open.add(snapshot);
                 return snapshot;
@@ -56,7 +67,7 @@ public final class Snapshots {
     /** Passes over the connections whose statistics may be outdated. */
     private SnapshotReader takeReader() {
         long reloads = schemaReloads;
-        for (SnapshotReader pooled = idle.pollFirst(); pooled != null; pooled = idle.pollFirst()) {
+        for (SnapshotReader pooled = pollIdle(); pooled != null; pooled = pollIdle()) {
             if (pooled.openedAtReloads == reloads) {
                 return pooled;
             }
@@ -65,19 +76,49 @@ public final class Snapshots {
         return new SnapshotReader(opener.get(), reloads);
     }
 
+    private synchronized @Nullable SnapshotReader pollIdle() {
+        return idle.pollFirst();
+    }
+
     void giveBack(Snapshot ended, SnapshotReader reader, boolean isReusable) {
         open.remove(ended);
-        boolean isKept = isReusable && !isClosed;
-        if (isKept) {
-            isKept = idle.offerFirst(reader);
-        }
-        if (!isKept) {
+        if (isReusable) {
+            keep(reader);
+        } else {
             Link.closeQuietly(reader.link);
         }
     }
 
-    void noteReloads(long writerReloads) {
+    private synchronized void keep(SnapshotReader reader) {
+        boolean isKept = !isClosed && idle.size() < MAX_IDLE;
+        if (isKept && (isChanging() || reader.pinnedAtChanges != changes.get())) {
+            isKept = reader.unpin();
+        }
+        if (isKept) {
+            idle.addFirst(reader);
+        } else {
+            Link.closeQuietly(reader.link);
+        }
+    }
+
+    private boolean isChanging() {
+        return changes.get() % 2 == 1;
+    }
+
+    /** Unpins the idle connections, which would otherwise serve the old state and hold the write-ahead log. */
+    synchronized void beforeChange() {
+        if (isChanging()) {
+            return;
+        }
+        changes.incrementAndGet();
+        for (int left = idle.size(); left > 0; left--) {
+            keep(idle.removeLast());
+        }
+    }
+
+    synchronized void afterChange(long writerReloads) {
         schemaReloads = writerReloads;
+        changes.incrementAndGet();
     }
 
     void endIdle() {

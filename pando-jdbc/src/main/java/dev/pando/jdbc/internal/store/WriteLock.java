@@ -53,8 +53,13 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     }
 
     /** Like {@link #holder}, but empty too if the next request would take the lock from the service's handlers. */
-    String activeHolder() {
+    public String activeHolder() {
         return expiresMs == SERVED ? "" : holder();
+    }
+
+    /** Returns whether another process, or a handler, holds the lock or waits for it. */
+    public boolean isWantedByOthers(String owner) {
+        return queue.size() > (holder().equals(owner) ? 1 : 0);
     }
 
     boolean isOpenToHandlers() {
@@ -152,14 +157,13 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     }
 
     static WriteLock decode(byte[] encoded) {
-        List<String[]> lines = new String(encoded, UTF_8)
-                .lines()
-                .map(line -> line.split(" ", 2))
-                .toList();
-        List<Request> queue = lines.stream()
-                .skip(1)
-                .map(words -> new Request(words[1], Long.parseLong(words[0])))
-                .toList();
-        return new WriteLock(queue, Long.parseLong(lines.get(0)[0]), Long.parseLong(lines.get(0)[1]));
+        String[] lines = new String(encoded, UTF_8).split("\n", -1);
+        List<Request> queue = new ArrayList<>();
+        for (int i = 1; i < lines.length; i++) {
+            String[] words = lines[i].split(" ", 2);
+            queue.add(new Request(words[1], Long.parseLong(words[0])));
+        }
+        String[] times = lines[0].split(" ", 2);
+        return new WriteLock(queue, Long.parseLong(times[0]), Long.parseLong(times[1]));
     }
 }

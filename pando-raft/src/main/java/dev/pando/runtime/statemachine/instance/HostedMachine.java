@@ -302,6 +302,11 @@ public final class HostedMachine<C, R> {
         return keptSince != null && index <= keptSince.index();
     }
 
+    /** See {@link Evaluator#allowsEarlyResults}. */
+    public boolean allowsEarlyResults() {
+        return evaluator != null && evaluator.allowsEarlyResults();
+    }
+
     /** See {@link Evaluator#hasCostlyReplay}. */
     public boolean hasCostlyReplay() {
         return evaluator != null && evaluator.hasCostlyReplay();

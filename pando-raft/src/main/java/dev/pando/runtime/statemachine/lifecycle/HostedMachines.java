@@ -203,6 +203,11 @@ public final class HostedMachines {
         lifecycle.closeUnused();
     }
 
+    /** See {@link HostedMachine#allowsEarlyResults}. */
+    public boolean allowEarlyResults() {
+        return !anyInstance(machine -> !machine.allowsEarlyResults());
+    }
+
     /** Makes {@link #close} keep the directories that save a costly replay. Called after a clean stop. */
     public void keepFiles() {
         // After a skip, the outcome of a later effect depends on the state before it, which only a replay has.

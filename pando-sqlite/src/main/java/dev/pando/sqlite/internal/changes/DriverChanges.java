@@ -7,19 +7,21 @@ import java.util.Arrays;
  * The changes of an effect of Pando's driver: the write lock afterwards, and perhaps a transaction.
  *
  * @param lock the encoded state of the lock
+ * @param tag the value that names the transaction's commit
  * @param dateMs the date that the transaction's time functions returned
  * @param statements as {@link Changes} encodes them; empty if only the lock has changed
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record DriverChanges(byte[] lock, long dateMs, byte[] statements) {
+public record DriverChanges(byte[] lock, long tag, long dateMs, byte[] statements) {
     /** The first byte, which follows those of {@link Changes}. */
     public static final byte FORMAT = 4;
 
     public byte[] encode() {
-        return ByteBuffer.allocate(1 + Integer.BYTES + lock.length + Long.BYTES + statements.length)
+        return ByteBuffer.allocate(1 + Integer.BYTES + lock.length + 2 * Long.BYTES + statements.length)
                 .put(FORMAT)
                 .putInt(lock.length)
                 .put(lock)
+                .putLong(tag)
                 .putLong(dateMs)
                 .put(statements)
                 .array();
@@ -34,7 +36,8 @@ public record DriverChanges(byte[] lock, long dateMs, byte[] statements) {
         }
         byte[] lock = new byte[in.getInt()];
         in.get(lock);
+        long tag = in.getLong();
         long dateMs = in.getLong();
-        return new DriverChanges(lock, dateMs, Arrays.copyOfRange(encoded, in.position(), encoded.length));
+        return new DriverChanges(lock, tag, dateMs, Arrays.copyOfRange(encoded, in.position(), encoded.length));
     }
 }

@@ -116,6 +116,9 @@ public interface Backend {
     /** Commits a connection's transaction. After a failure, the caller rolls it back. */
     default void commit() throws SQLException {}
 
+    /** Called when the application rolls its transaction back. The caller does so even after a failure. */
+    default void beforeRollback() throws SQLException {}
+
     /** Called when the outermost transaction has ended. */
     default void transactionEnded() {}
 

@@ -22,6 +22,12 @@ public final class Compiled extends JDBC4PreparedStatement {
     /** Whether the schema may have changed since the compilation. */
     boolean isOutdated;
 
+    /** The shape of the statement for which this one stands in; null if it runs itself. */
+    @Nullable Shape imitated;
+
+    /** Null until it is needed. After a change of the schema, the pool replaces the whole statement. */
+    private @Nullable Shape shape;
+
     public Compiled(SQLiteConnection connection, String key, ParsedSql parsed) throws SQLException {
         this(connection, key, parsed, parsed.text());
     }
@@ -40,20 +46,20 @@ public final class Compiled extends JDBC4PreparedStatement {
     public record Shape(int parameters, List<String> columns) {}
 
     public Shape shape() throws SQLException {
-        return new Shape(paramCount, hasColumns() ? List.of(pointer.safeRun(DB::column_names)) : List.of());
+        if (shape == null) {
+            shape = new Shape(paramCount, hasColumns() ? List.of(pointer.safeRun(DB::column_names)) : List.of());
+        }
+        return shape;
     }
 
-    /**
-     * Returns a statement that never runs, and only converts the parameters of one on another connection.
-     *
-     * @param pool that of a database with the table {@code stand_in}
-     */
-    public static Compiled standIn(StatementPool pool, ParsedSql parsed, Shape shape) throws SQLException {
+    /** See {@link StatementPool#takeStandIn}. */
+    static Compiled standIn(SQLiteConnection connection, String key, ParsedSql parsed, Shape shape)
+            throws SQLException {
         StringJoiner columns = new StringJoiner(", ", "SELECT ", "").setEmptyValue("DELETE FROM stand_in");
         shape.columns.forEach(name -> columns.add("NULL AS \"" + name.replace("\"", "\"\"") + "\""));
         String text = columns + (shape.parameters == 0 ? "" : " WHERE ?" + shape.parameters);
-        Compiled statement = new Compiled(pool.connection, "", parsed, text);
-        statement.isOutdated = true; // keeps it out of the pool
+        Compiled statement = new Compiled(connection, key, parsed, text);
+        statement.imitated = shape;
         return statement;
     }
 

@@ -65,7 +65,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     private void change(String method, Object[] arguments) throws SQLException {
         switch (method) {
             case "setAutoCommit" -> setAutoCommit((Boolean) arguments[0]);
-            case "commit" -> commit();
+            case "commit" -> endTransaction(/* commits= */ true);
             case "rollback" -> rollBack(arguments);
             case "releaseSavepoint" -> transaction.release(nameOf(arguments[0]));
             case "setTransactionIsolation" -> isolation = (Integer) arguments[0];
@@ -103,11 +103,16 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         }
     }
 
-    private void commit() throws SQLException {
+    /** Ends the transaction, and begins the next one even if that fails. */
+    private void endTransaction(boolean commits) throws SQLException {
         requireManualCommit();
         boolean wasOpen = transaction.isOpen();
         try {
-            transaction.commit();
+            if (commits) {
+                transaction.commit();
+            } else {
+                transaction.rollBack();
+            }
         } finally {
             if (wasOpen && !transaction.isOpen()) {
                 transaction.begin();
@@ -118,11 +123,9 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     private void rollBack(Object[] arguments) throws SQLException {
         if (arguments.length > 0) {
             transaction.rollBackTo(nameOf(arguments[0]));
-            return;
+        } else {
+            endTransaction(/* commits= */ false);
         }
-        requireManualCommit();
-        transaction.rollBack();
-        transaction.begin();
     }
 
     private Savepoint setSavepoint(@Nullable String name) throws SQLException {

@@ -99,7 +99,11 @@ final class LogicalTransaction {
         if (state == State.NONE) {
             throw error("cannot rollback - no transaction is active");
         }
-        discard();
+        try {
+            backend.beforeRollback();
+        } finally {
+            discard();
+        }
     }
 
     /** Rolls back the transaction, if there is one. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.jdbc4.JDBC4DatabaseMetaData;
 
 /**
@@ -41,14 +42,41 @@ public final class StatementPool {
 
     /** Returns the first statement in some SQL, for the caller's exclusive use. */
     public Compiled take(String sql) throws SQLException {
+        Compiled pooled = takeIdle(sql, /* imitated= */ null);
+        return lend(pooled != null ? pooled : new Compiled(connection, sql, parser.apply(sql)));
+    }
+
+    /**
+     * Returns a statement that never runs, and only converts the parameters of one on another connection. This pool's
+     * database must have the table {@code stand_in}.
+     */
+    public Compiled takeStandIn(String sql, ParsedSql parsed, Compiled.Shape shape) throws SQLException {
+        Compiled pooled = takeIdle(sql, shape);
+        return lend(pooled != null ? pooled : Compiled.standIn(connection, sql, parsed, shape));
+    }
+
+    private @Nullable Compiled takeIdle(String sql, Compiled.@Nullable Shape imitated) {
         Compiled statement = idle.remove(sql);
         if (statement == null) {
-            statement = new Compiled(connection, sql, parser.apply(sql));
-        } else {
-            idleChars -= sql.length();
+            return null;
         }
+        idleChars -= sql.length();
+        if (!Objects.equals(statement.imitated, imitated)) {
+            closeQuietly(statement);
+            return null;
+        }
+        return statement;
+    }
+
+    private Compiled lend(Compiled statement) {
         lent.add(statement);
         return statement;
+    }
+
+    /** Classifies the first statement in some SQL, which is quicker if the pool has it. */
+    public ParsedSql parse(String sql) {
+        Compiled pooled = idle.get(sql);
+        return pooled != null ? pooled.parsed : parser.apply(sql);
     }
 
     public void release(Compiled statement) {

@@ -112,10 +112,26 @@ final class EvaluationTransaction {
         try {
             Recorder unused = beginAlone(attempt, keyCheck);
             engine.replayer.replay(changes, dateMs);
-            engine.scratch.checkDeferred();
+            if (engine.hasForeignKeys()) {
+                engine.scratch.checkDeferred();
+            }
         } finally {
             recorder = null;
         }
+        keep(changes, dateMs);
+    }
+
+    /** Like {@link #adopt}, for changes that this member has checked already. */
+    void repeat(byte[] changes, long dateMs) {
+        engine.link.links.requireIntact();
+        beginHandler();
+        engine.replayer.replay(changes, dateMs);
+        keep(changes, dateMs);
+    }
+
+    /** Ends what {@link #beginAlone} has begun, so that the next transaction builds on its changes. */
+    void keep(byte[] changes, long dateMs) {
+        recorder = null;
         endHandler();
         evaluated.add(new Evaluated(changes, dateMs));
         isIntact = true;

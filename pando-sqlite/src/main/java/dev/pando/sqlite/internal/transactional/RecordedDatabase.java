@@ -108,13 +108,20 @@ public final class RecordedDatabase implements AutoCloseable {
         }
     }
 
-    /** Begins a transaction of Pando's driver, which lasts until {@link #rollBack}. */
+    /** Adds changes that this member has recorded, until {@link #rollBack}. */
+    public void repeat(byte[] changes, long dateMs) {
+        commitApplied();
+        startChecking();
+        useForeignKeys(new ChangesReader(changes).hasForeignKeys());
+        batch.repeat(changes, dateMs);
+    }
+
+    /** Begins a transaction of Pando's driver, on top of any earlier ones. It lasts until {@link #rollBack}. */
     public Recording record(Attempt attempt, Recording.State start) {
-        requireNoEvaluation();
         beforeEvaluation(attempt, start.hasForeignKeys());
         Recorder recorder = batch.beginAlone(
                 attempt, new ForeignKeyCheck(engine, start.hasForeignKeys(), /* isMigration= */ false));
-        return new Recording(engine, recorder, start, () -> {
+        return new Recording(engine, batch, recorder, start, () -> {
             beforeEvaluation(attempt, start.hasForeignKeys());
             batch.watch(recorder);
         });
@@ -128,7 +135,7 @@ public final class RecordedDatabase implements AutoCloseable {
     public void verify(Attempt attempt, byte[] changes, long dateMs) {
         ChangesReader writes = new ChangesReader(changes);
         while (writes.offset() < changes.length) {
-            ParsedSql sql = SqlClassifier.classify(writes.next().sql());
+            ParsedSql sql = engine.pool.parse(writes.next().sql());
             if (writes.code() == null || !sql.isWrite() || sql.objection() != null) {
                 throw new CommandRejectedException("The changes were not recorded by Pando's driver.");
             }

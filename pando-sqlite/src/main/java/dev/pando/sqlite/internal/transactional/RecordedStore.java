@@ -93,6 +93,12 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
         return true;
     }
 
+    /** SQLite's commit takes as long as applying a short command, and the Raft log has made that command durable. */
+    @Override
+    public boolean allowsEarlyResults() {
+        return true;
+    }
+
     @Override
     public String replayCode() {
         return database.replayCode();

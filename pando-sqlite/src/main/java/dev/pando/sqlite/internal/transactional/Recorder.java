@@ -263,7 +263,9 @@ final class Recorder extends QueryBackend {
     /** Gives the connection what an earlier statement has left there. */
     void continueFrom(int settings, long lastRowId, long lastChangedRows) {
         engine.useSettings(settings);
-        engine.scratch.setLastRowId(lastRowId);
+        if (lastRowId() != lastRowId) { // setting it costs ten times as much
+            engine.scratch.setLastRowId(lastRowId);
+        }
         changedRows = lastChangedRows;
     }
 

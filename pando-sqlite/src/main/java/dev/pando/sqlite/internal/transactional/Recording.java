@@ -13,6 +13,7 @@ import java.sql.SQLException;
  */
 public final class Recording {
     private final WriteEngine engine;
+    private final EvaluationTransaction transaction;
     private final Recorder recorder;
 
     /** Makes the database ready for a transaction with this recording's setting of foreign keys. */
@@ -28,7 +29,8 @@ public final class Recording {
      */
     public record State(boolean hasForeignKeys, int settings, long lastRowId, long changedRows) {}
 
-    Recording(WriteEngine engine, Recorder recorder, State start, Runnable prepare) {
+    Recording(WriteEngine engine, EvaluationTransaction transaction, Recorder recorder, State start, Runnable prepare) {
+        this.transaction = transaction;
         this.engine = engine;
         this.recorder = recorder;
         this.prepare = prepare;
@@ -56,8 +58,14 @@ public final class Recording {
         recorder.continueFrom(suspended.settings, suspended.lastRowId, suspended.changedRows);
     }
 
-    /** Returns the changes, which are empty if the transaction has written nothing. */
-    public byte[] finish() throws SQLException {
-        return recorder.finish();
+    /**
+     * Returns the changes, which are empty if the transaction has written nothing. They stay in the database for the
+     * next recording. This one can still {@link #resume} after a rollback.
+     */
+    public byte[] finish(long dateMs) throws SQLException {
+        byte[] changes = recorder.finish();
+        suspend();
+        transaction.keep(changes, dateMs);
+        return changes;
     }
 }

@@ -1,0 +1,60 @@
+package dev.pando.bench.sql;
+
+import dev.pando.bench.load.Children;
+import dev.pando.bench.load.Latencies;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The three {@link PaymentsProcess}es of one database. Not thread-safe. */
+final class Instances implements AutoCloseable {
+    static final int COUNT = 3;
+
+    private final List<Process> processes = new ArrayList<>();
+    private long payments;
+
+    /** The result of one turn under load. */
+    record Measurement(double rate, double p99Ms) {}
+
+    void start(String url) throws IOException {
+        Process process = Children.launch(PaymentsProcess.class, url);
+        processes.add(process);
+        Children.readLine(process);
+    }
+
+    void createTables() throws IOException {
+        Children.ask(processes.get(0), "create");
+    }
+
+    /** Spreads callers evenly over some instances, given by their positions. */
+    Measurement measure(String workload, int callers, List<Integer> instances, double seconds) throws IOException {
+        int each = callers / instances.size();
+        for (int instance : instances) {
+            Children.send(processes.get(instance), workload + " " + instance * each + " " + each + " " + seconds);
+        }
+        double rate = 0;
+        Latencies latencies = new Latencies();
+        for (int instance : instances) {
+            String[] response = Children.readLine(processes.get(instance)).split(" ", -1);
+            rate += Double.parseDouble(response[0]);
+            latencies.addAll(response[1]);
+        }
+        if (workload.equals("pay")) {
+            payments += latencies.count();
+        }
+        return new Measurement(rate, latencies.p99Ms());
+    }
+
+    /** Checks that every instance sees each acknowledged payment once. */
+    void check() throws IOException {
+        for (Process process : processes) {
+            Children.ask(process, "check " + payments);
+        }
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+    }
+}

@@ -1,0 +1,73 @@
+package dev.pando.bench.sql;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import javax.sql.DataSource;
+
+/** The JDBC code that runs on both PostgreSQL and Pando. Each call borrows a connection from a pool. Thread-safe. */
+record Payments(DataSource pool) {
+    static final int ACCOUNTS = 100;
+
+    /** @param keyType the type of a key that the database generates */
+    void createTables(String keyType) throws SQLException {
+        try (Connection db = pool.getConnection();
+                Statement sql = db.createStatement()) {
+            sql.executeUpdate("CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance BIGINT)");
+            sql.executeUpdate("CREATE TABLE payments (id " + keyType + " PRIMARY KEY, account INTEGER)");
+            for (int account = 0; account < ACCOUNTS; account++) {
+                sql.executeUpdate("INSERT INTO accounts VALUES (" + account + ", 0)");
+            }
+        }
+    }
+
+    /** Reads a balance, writes it back, and inserts a row whose key it reads, as an ORM does. */
+    long pay(int account) throws SQLException {
+        try (Connection db = pool.getConnection()) {
+            db.setAutoCommit(false);
+            long balance = balance(db, account);
+            try (PreparedStatement update = db.prepareStatement("UPDATE accounts SET balance = ? WHERE id = ?")) {
+                update.setLong(1, balance + 1);
+                update.setInt(2, account);
+                update.executeUpdate();
+            }
+            long id = numberOf(db, "INSERT INTO payments (account) VALUES (?) RETURNING id", account);
+            db.commit();
+            return id;
+        }
+    }
+
+    long read(int account) throws SQLException {
+        try (Connection db = pool.getConnection()) {
+            return balance(db, account);
+        }
+    }
+
+    /** Throws unless the balances and the payments both add up to a number. */
+    void requireTotal(long payments) throws SQLException {
+        try (Connection db = pool.getConnection()) {
+            long balances = numberOf(db, "SELECT sum(balance) FROM accounts WHERE id >= ?", 0);
+            long rows = numberOf(db, "SELECT count(*) FROM payments WHERE account >= ?", 0);
+            if (balances != payments || rows != payments) {
+                throw new IllegalStateException(
+                        payments + " payments have left " + rows + " rows, and balances of " + balances + ".");
+            }
+        }
+    }
+
+    private static long balance(Connection db, int account) throws SQLException {
+        return numberOf(db, "SELECT balance FROM accounts WHERE id = ?", account);
+    }
+
+    private static long numberOf(Connection db, String sql, int parameter) throws SQLException {
+        try (PreparedStatement statement = db.prepareStatement(sql)) {
+            statement.setInt(1, parameter);
+            try (ResultSet row = statement.executeQuery()) {
+                row.next();
+                return row.getLong(1);
+            }
+        }
+    }
+}

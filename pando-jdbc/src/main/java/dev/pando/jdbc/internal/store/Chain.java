@@ -1,0 +1,65 @@
+package dev.pando.jdbc.internal.store;
+
+import dev.pando.sqlite.internal.changes.ChangesReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * An applied state, and the pending commits that build on it, each on the one before. Immutable.
+ *
+ * @param tip the state after all of them
+ */
+public record Chain(List<PendingCommit> commits, Head tip) {
+    /** The member repeats the chain whenever it has applied a batch, so a costly chain would slow every transaction. */
+    private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final int MAX_BYTES = 1 << 20;
+
+    /** Leaves out the commits that are applied already, and those that can no longer be accepted. */
+    public static Chain of(Head applied, Collection<PendingCommit> inSendingOrder) {
+        List<PendingCommit> commits = new ArrayList<>();
+        Head tip = applied;
+        for (PendingCommit pending : inSendingOrder) {
+            if (pending.commit().base().equals(tip)) {
+                commits.add(pending);
+                tip = pending.commit().head();
+            }
+        }
+        return new Chain(commits, tip);
+    }
+
+    public boolean isEmpty() {
+        return commits.isEmpty();
+    }
+
+    /** Returns whether a further transaction may build on this chain. SQLite switches foreign keys only outside one. */
+    public boolean mayGrow(boolean hasForeignKeys) {
+        long workNanos = 0;
+        long bytes = 0;
+        for (PendingCommit pending : commits) {
+            workNanos += pending.workNanos();
+            bytes += pending.commit().changes().length;
+        }
+        boolean hasSameKeys =
+                isEmpty() || new ChangesReader(commits.get(0).commit().changes()).hasForeignKeys() == hasForeignKeys;
+        return hasSameKeys && workNanos <= MAX_WORK_NANOS && bytes <= MAX_BYTES;
+    }
+
+    /** Returns how long the leader and then this member may need to repeat the commits. */
+    public Duration replayTime() {
+        return Duration.ofMillis(commits.stream()
+                .mapToLong(pending -> pending.commit().replayMs())
+                .sum());
+    }
+
+    /** Returns whether the leader has accepted all commits. It accepts the last only after the others. */
+    public CompletableFuture<Boolean> isAccepted() {
+        return isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : commits.get(commits.size() - 1).isAccepted();
+    }
+}

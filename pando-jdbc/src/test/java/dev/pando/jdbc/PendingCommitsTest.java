@@ -1,0 +1,249 @@
+package dev.pando.jdbc;
+
+import static dev.pando.jdbc.Sql.elsewhere;
+import static dev.pando.jdbc.Sql.failsWith;
+import static dev.pando.jdbc.Sql.rows;
+import static dev.pando.jdbc.Sql.untilItWaits;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.CommandRejectedException;
+import dev.pando.Member;
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.jdbc.internal.store.Head;
+import dev.pando.service.ServiceClient;
+import dev.pando.sqlite.internal.changes.Changes;
+import dev.pando.sqlite.internal.changes.Inputs;
+import dev.pando.sqlite.internal.changes.SqlCode;
+import dev.pando.sqlite.internal.changes.Write;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs transactions on top of a commit that a {@link Gate} keeps pending. */
+@Tag("real-clock")
+final class PendingCommitsTest {
+    private static final String READ = "SELECT v FROM t";
+
+    private final Gate gate = new Gate("only");
+    private final List<Connection> opened = new ArrayList<>();
+    private String url;
+    private Member member;
+    private ServiceClient service;
+    private Connection first;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws SQLException {
+        url = "jdbc:pando:" + dir + "?lease=10m";
+        member = PandoDriver.start(url, gate.register(SqlService.options(url)));
+        service = SqlService.SERVICE.of(member);
+        first = connect("");
+    }
+
+    private Connection connect(String parameters) throws SQLException {
+        Connection connection = DriverManager.getConnection(url + parameters);
+        opened.add(connection);
+        return connection;
+    }
+
+    @AfterEach
+    void stop() throws SQLException {
+        gate.open();
+        for (Connection connection : opened) {
+            connection.close();
+        }
+        PandoDriver.stop(url);
+    }
+
+    /**
+     * Leaves a commit pending that changes the value from 1 to 2, while the next transaction has begun.
+     *
+     * @param isRejected whether a command sets the value to 7 before that commit, as after a lost lock
+     */
+    private Future<String> commitBefore(Connection next, boolean isRejected) throws Exception {
+        rows(first, "CREATE TABLE t (v)", "INSERT INTO t VALUES (1)", "BEGIN", READ, "UPDATE t SET v = 2");
+        String owner = service.read(new DriverService.Holder());
+        Future<String> begun = untilItWaits(() -> rows(next, "BEGIN IMMEDIATE"));
+        gate.close(member);
+        if (isRejected) {
+            CompletableFuture<?> unused = service.submitAsync(new DriverService.Unlock(owner));
+            unused = service.submitAsync(new SqlService.Run("UPDATE t SET v = 7"));
+        }
+        Future<String> commit = elsewhere(() -> rows(first, "COMMIT"));
+        begun.get();
+        return commit;
+    }
+
+    private static void failsWithConflict(Future<?> call) {
+        assertThatThrownBy(call::get).cause().isInstanceOfSatisfying(SQLException.class, e -> assertThat(
+                        e.getSQLState())
+                .isEqualTo("40001"));
+    }
+
+    @Test
+    void nextTransactionBuildsOnAPendingCommitThatNoReaderSees() throws Exception {
+        Connection next = connect("");
+        Connection local = connect("&consistency=local");
+        Future<String> pending = commitBefore(next, /* isRejected= */ false);
+
+        assertThat(rows(next, "UPDATE t SET v = v * 10", READ)).isEqualTo("20");
+        Future<String> second = untilItWaits(() -> rows(next, "COMMIT"));
+        assertThat(rows(local, READ)).isEqualTo("1");
+        assertThat(List.of(pending, second)).noneMatch(Future::isDone);
+
+        gate.open();
+        pending.get();
+        second.get();
+        assertThat(rows(local, READ)).isEqualTo("20");
+    }
+
+    /** After the command, the database has as many commits as the second transaction expects. */
+    @Test
+    void commitThatBuildsOnARejectedOneFails() throws Exception {
+        Connection next = connect("");
+        Future<String> pending = commitBefore(next, /* isRejected= */ true);
+        assertThat(rows(next, READ)).isEqualTo("2");
+        rows(next, "UPDATE t SET v = 20");
+        Future<String> second = untilItWaits(() -> rows(next, "COMMIT"));
+
+        gate.open();
+
+        failsWithConflict(pending);
+        failsWithConflict(second);
+        assertThat(rows(first, READ)).isEqualTo("7");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMMIT,linearizable", "ROLLBACK,linearizable", "COMMIT,local", "ROLLBACK,lease"})
+    void transactionThatHasReadARejectedCommitFailsAtItsEnd(String end, String consistency) throws Exception {
+        Connection next = connect("&consistency=" + consistency);
+        Future<String> pending = commitBefore(next, /* isRejected= */ true);
+        assertThat(rows(next, READ)).isEqualTo("2");
+        Future<String> ended = untilItWaits(() -> rows(next, end));
+
+        gate.open();
+
+        failsWithConflict(ended);
+        failsWithConflict(pending);
+        assertThat(rows(next, READ)).isEqualTo("7");
+    }
+
+    @Test
+    void transactionNeverMixesARejectedCommitWithALaterState() throws Exception {
+        Connection next = connect("");
+        Future<String> pending = commitBefore(next, /* isRejected= */ true);
+        assertThat(rows(next, READ)).isEqualTo("2");
+
+        gate.open();
+        service.await(new SqlService.Read(READ), "7"::equals);
+
+        failsWith("40001", () -> rows(next, READ));
+        failsWithConflict(pending);
+    }
+
+    @Test
+    void slowStatementDoesNotDelayTheCommitBeneathIt() throws Exception {
+        Connection next = connect("");
+        Future<String> pending = commitBefore(next, /* isRejected= */ false);
+        try (Statement endless = next.createStatement()) {
+            Future<Boolean> running = untilItWaits(() -> endless.execute(
+                    "WITH RECURSIVE n(i) AS (SELECT v FROM t UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"));
+
+            gate.open();
+            pending.get();
+
+            assertThat(running).isNotDone();
+            endless.cancel();
+            assertThatThrownBy(running::get).hasCauseInstanceOf(SQLException.class);
+        }
+    }
+
+    @Test
+    void transactionWithOtherForeignKeysWaitsForThePendingCommit() throws Exception {
+        Connection next = connect("&foreign_keys=true");
+        Future<String> pending = commitBefore(next, /* isRejected= */ false);
+        Future<String> second = untilItWaits(() -> rows(next, "UPDATE t SET v = v * 10", "COMMIT", READ));
+
+        gate.open();
+
+        pending.get();
+        assertThat(second.get()).isEqualTo("20");
+    }
+
+    @Test
+    void concurrentCallersNeedNoRetry() throws Exception {
+        rows(first, "CREATE TABLE t (v)", "INSERT INTO t VALUES (0)");
+        List<Future<Boolean>> callers = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            Connection db = connect("");
+            callers.add(elsewhere(() -> {
+                for (int round = 0; round < 250; round++) {
+                    long value = Long.parseLong(rows(db, "BEGIN", READ));
+                    rows(db, "UPDATE t SET v = " + (value + 1), "COMMIT");
+                }
+                return true;
+            }));
+        }
+        for (Future<Boolean> caller : callers) {
+            caller.get();
+        }
+
+        assertThat(rows(first, READ)).isEqualTo("2000");
+    }
+
+    @Test
+    void loneWriterPaysForOneCommitAndReleasesTheLockWhenIdle() throws SQLException {
+        rows(first, "CREATE TABLE t (v)", "INSERT INTO t VALUES (1)");
+        long before = member.log().committed();
+        for (int i = 0; i < 40; i++) {
+            rows(first, "BEGIN", READ, "UPDATE t SET v = v + 1", "COMMIT");
+        }
+
+        assertThat(member.log().committed() - before).isLessThan(60);
+        assertThat(service.await(new DriverService.Holder(), String::isEmpty, Duration.ofSeconds(20)))
+                .isPresent();
+    }
+
+    @Test
+    void writeInAutoCommitModeRequestsNoLock() throws SQLException {
+        rows(first, "CREATE TABLE t (v)", "INSERT INTO t VALUES (1)");
+        long before = member.log().committed();
+        for (int i = 0; i < 20; i++) {
+            service.submit(new SqlService.Run("UPDATE t SET v = v + 1"));
+            rows(first, "UPDATE t SET v = v + 1");
+        }
+
+        assertThat(member.log().committed() - before).isLessThan(55);
+        assertThat(rows(first, READ)).isEqualTo("41");
+    }
+
+    @Test
+    void leaderAcceptsACommitOnlyOnTheLatestStateAndOnlyIfItReproducesIt() {
+        service.submit(new SqlService.Run("CREATE TABLE t AS SELECT 1 AS v"));
+        Changes changes = new Changes(false, new SqlCode("3.0.0", false));
+        changes.add(new Write("DELETE FROM t", List.of(), 0, null, Inputs.forReplay(), 99, null));
+        Function<Head, Boolean> commitOn = base -> service.submit(new DriverService.Commit(
+                "other", base, 1, 0, changes.toBytes(), 0, DriverService.Afterwards.RELEASE, 0));
+
+        assertThat(commitOn.apply(new Head(0, 0))).isFalse();
+        assertThat(commitOn.apply(new Head(1, 5))).isFalse();
+        assertThatThrownBy(() -> commitOn.apply(new Head(1, 0)))
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessageContaining("changes 1 rows instead of 99");
+    }
+}
