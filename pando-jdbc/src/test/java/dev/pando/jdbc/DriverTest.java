@@ -64,6 +64,36 @@ final class DriverTest {
         assertThat(rows(connect(""), "SELECT v FROM t")).isEqualTo("10 20");
     }
 
+    /** On plain sqlite-jdbc, each later statement commits at once, also for the pool's next borrower. */
+    @Test
+    void connectionStaysTransactionalAfterAStatementHasRolledBack() throws SQLException {
+        db.setAutoCommit(false);
+        failsWith("23505", () -> rows(db, "INSERT OR ROLLBACK INTO t VALUES (1, 0)"));
+        db.rollback();
+        rows(db, "DELETE FROM t");
+        db.rollback();
+
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("2");
+    }
+
+    @Test
+    void preparedQuerySeesEachLaterCommit() throws SQLException {
+        PreparedStatement query = connect("&consistency=local").prepareStatement("SELECT max(v) FROM t");
+        for (int value = 21; value < 24; value++) {
+            rows(db, "INSERT INTO t (v) VALUES (" + value + ")");
+
+            try (ResultSet result = query.executeQuery()) {
+                assertThat(Sql.text(result)).isEqualTo(Integer.toString(value));
+            }
+        }
+    }
+
+    @Test
+    void optionsAfterAnotherSeparatorCreateNoDirectory() {
+        assertThatThrownBy(() -> DriverManager.getConnection("jdbc:pando:" + dir + "/other;consistency=local"))
+                .hasMessageContaining("question mark");
+    }
+
     @Test
     void transactionSeesItsOwnWritesAndOthersDoNot() throws SQLException {
         db.setAutoCommit(false);

@@ -11,7 +11,10 @@ import dev.pando.service.ServiceClient;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +98,39 @@ final class KeptLockTest {
         cluster.gates.get(1).open();
 
         failsWith("40001", () -> rows(keeper, "COMMIT"));
+    }
+
+    /** Preparing a statement renews the lease, and so takes the free lock again. */
+    @Test
+    void readerThatHasStalledOnAKeptLockStillEnds() throws Exception {
+        start("400ms");
+        ServiceClient service = SqlService.SERVICE.of(cluster.memberAt(1));
+        rows(keeper, "UPDATE t SET v = 1", "BEGIN", READ);
+        rows(other, "CREATE TABLE unrelated (v)");
+        keeper.prepareStatement(READ).close();
+        service.submit(new DriverService.Unlock("another")); // follows the renewal in the session
+
+        assertThat(rows(keeper, "COMMIT", READ)).isEqualTo("1");
+    }
+
+    @Test
+    void slowLoneWriteTakesTheLockInsteadOfDelayingItsMember() throws Exception {
+        start("10m");
+        rows(other, "UPDATE t SET v = 1");
+        ServiceClient service = SqlService.SERVICE.of(cluster.memberAt(1));
+        service.await(new DriverService.Holder(), String::isEmpty);
+        try (Statement endless = keeper.createStatement()) {
+            Future<Boolean> running = elsewhere(() -> endless.execute("UPDATE t SET v ="
+                    + " (WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n)"));
+
+            Optional<String> holder =
+                    service.await(new DriverService.Holder(), owner -> !owner.isEmpty(), Duration.ofSeconds(8));
+            while (!running.isDone()) {
+                endless.cancel();
+            }
+
+            assertThat(holder).isPresent();
+        }
     }
 
     @Test

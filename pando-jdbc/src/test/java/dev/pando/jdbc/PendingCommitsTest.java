@@ -186,6 +186,17 @@ final class PendingCommitsTest {
     }
 
     @Test
+    void waitForAPendingCommitEndsAtTheTimeoutForTheLock() throws Exception {
+        Connection next = connect("&foreign_keys=true&busy_timeout=8000");
+        Future<String> pending = commitBefore(next, /* isRejected= */ false);
+
+        failsWith("40001", () -> rows(next, "PRAGMA busy_timeout = 20", READ));
+        rows(next, "ROLLBACK");
+        gate.open();
+        pending.get();
+    }
+
+    @Test
     void concurrentCallersNeedNoRetry() throws Exception {
         rows(first, "CREATE TABLE t (v)", "INSERT INTO t VALUES (0)");
         List<Future<Boolean>> callers = new ArrayList<>();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.sqlite.core.Codes;
 
 /**
  * Makes the same random calls on two connections of plain sqlite-jdbc and of Pando's driver. Only one connection at a
@@ -98,7 +99,7 @@ final class RandomCallsTest {
                 Connection db = random.nextBoolean() ? first : second;
                 rows(db, "SELECT count(*) FROM sqlite_master"); // makes the plain driver notice the other's DDL
                 for (int left = random.nextInt(25); left > 0; left--) {
-                    notes.add(attempt(() -> call(db, random)));
+                    notes.add(attempt(() -> callAndResume(db, random)));
                 }
                 notes.add(attempt(() -> rows(db, "COMMIT")));
                 notes.add(attempt(() -> setAutoCommit(db, true)));
@@ -121,6 +122,18 @@ final class RandomCallsTest {
     private static String setAutoCommit(Connection db, boolean isOn) throws SQLException {
         db.setAutoCommit(isOn);
         return "auto-commit " + isOn;
+    }
+
+    /** After a statement has rolled back, only Pando's driver begins the next transaction by itself. */
+    private static String callAndResume(Connection db, SplittableRandom random) throws SQLException {
+        try {
+            return call(db, random);
+        } catch (SQLException e) {
+            if (e.getErrorCode() == Codes.SQLITE_CONSTRAINT && !db.getAutoCommit()) {
+                String unused = attempt(() -> rows(db, "BEGIN")); // fails if a transaction is open
+            }
+            throw e;
+        }
     }
 
     private static String call(Connection db, SplittableRandom random) throws SQLException {

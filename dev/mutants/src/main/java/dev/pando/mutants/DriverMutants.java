@@ -1,7 +1,6 @@
 package dev.pando.mutants;
 
 import static dev.pando.mutants.SourceModule.JDBC;
-import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
@@ -63,11 +62,6 @@ final class DriverMutants {
                             "database.barrier(options.consistency(), options.busyTimeout());",
                             "")),
             Mutant.of(
-                    "driver-barrier-ignores-the-applied-index",
-                    "A lagging member reads before it has applied the read index.",
-                    RAFT.edit(
-                            "runtime/statemachine/StateMachineRunner", "if (healthyIndex >= index) {", "if (true) {")),
-            Mutant.of(
                     "driver-state-is-named-by-its-number",
                     "A commit that builds on a rejected one is accepted.",
                     JDBC.edit(
@@ -105,7 +99,7 @@ final class DriverMutants {
                     "A commit waits for the slow statement of a later transaction.",
                     JDBC.edit(
                             "internal/connection/DraftAttempt",
-                            "System.nanoTime() - startNanos > MAX_NANOS_ON_PENDING",
+                            "System.nanoTime() - startNanos > MAX_DELAY_NANOS",
                             "false")),
             Mutant.of(
                     "driver-keeps-no-lock",

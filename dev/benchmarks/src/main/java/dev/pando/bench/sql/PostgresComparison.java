@@ -60,6 +60,10 @@ public final class PostgresComparison {
             startPando(pando, scratch);
             List<Row> rows =
                     ROWS.stream().filter(row -> ONLY.matcher(row.name).find()).toList();
+            for (int instance : ALL) { // an instance compiles its code sooner while it has all callers
+                postgres.measure("pay", 12, List.of(instance), WARM_UP_SECONDS / 2.0);
+                pando.measure("pay", 12, List.of(instance), 2.0 * WARM_UP_SECONDS);
+            }
             for (Row row : rows) { // the JIT compiles some code again when a workload first uses it
                 row.measure(postgres, WARM_UP_SECONDS / 4.0);
                 row.measure(pando, WARM_UP_SECONDS);

@@ -47,6 +47,9 @@ final class Draft implements Drafter {
     /** The time that the steps have taken, which the leader and then this member need again. */
     private long workNanos;
 
+    /** Whether the transaction has no lock, so that a slow statement would delay the commits of other members. */
+    private boolean isGuess;
+
     private record Seen(Step<?> step, String digest) {}
 
     private interface Work<T> {
@@ -79,6 +82,11 @@ final class Draft implements Drafter {
     /** Returns the state that the application has seen through this draft; null if it has seen none. */
     @Nullable Chain base() {
         return steps.isEmpty() ? null : base;
+    }
+
+    /** Makes a slow statement fail with a conflict. */
+    void markAsGuess() {
+        isGuess = true;
     }
 
     void defer(Consumer<Backend> action) {
@@ -116,7 +124,7 @@ final class Draft implements Drafter {
         long startNanos = System.nanoTime();
         Outcome<T> outcome = runOn(current, step);
         if (!outcome.isRepeatable()) {
-            attempt.yieldToPending(); // a result that is too large for the heap can still stream from a snapshot
+            attempt.yieldToCommits(); // a result that is too large for the heap can still stream from a snapshot
         }
         workNanos += System.nanoTime() - startNanos;
         steps.add(new Seen(step, outcome.digest()), step);
@@ -154,7 +162,7 @@ final class Draft implements Drafter {
     private <T> Optional<T> tryOn(DriverStore current, Chain chain, Work<T> work) throws SQLException {
         Optional<T> result = chain.mayGrow(start.hasForeignKeys()) ? borrow(current, chain, work) : Optional.empty();
         if (result.isEmpty()) {
-            claim.call(() -> Waits.awaitPending(chain, timeout));
+            claim.awaitDecision(chain);
         }
         return result;
     }
@@ -163,7 +171,7 @@ final class Draft implements Drafter {
         attempt.startStatement();
         try {
             return current.writer.lendTo(this, chain, (writer, beneath, hasDraft) -> {
-                attempt.setOnPending(!beneath.isEmpty());
+                attempt.setDelaysCommits(isGuess || !beneath.isEmpty());
                 attempt.startStatement();
                 Recording restored = hasDraft ? Objects.requireNonNull(recording) : restore(current, writer, beneath);
                 while (!deferred.isEmpty()) {
@@ -174,6 +182,9 @@ final class Draft implements Drafter {
             });
         } catch (RuntimeException e) {
             recording = null;
+            if (isGuess && attempt.hasYielded()) {
+                throw Errors.conflict("The statement needs the write lock.");
+            }
             if (current.writer.isClosed() || attempt.hasYielded()) {
                 return Optional.empty();
             }

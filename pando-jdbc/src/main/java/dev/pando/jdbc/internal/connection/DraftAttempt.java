@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class DraftAttempt implements Attempt {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** How long a statement may keep the member from applying the pending commits beneath it, whose callers wait. */
-    private static final long MAX_NANOS_ON_PENDING = TimeUnit.MILLISECONDS.toNanos(20);
+    /** How long a statement may keep the member from applying earlier commits, whose callers wait. */
+    private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final int maxChangeBytes;
     private final Duration timeout;
@@ -37,9 +37,9 @@ final class DraftAttempt implements Attempt {
 
     private int position;
     private long startNanos;
-    private boolean isOnPending;
+    private boolean delaysCommits;
 
-    /** Whether the statement was stopped for the pending commits, and must run again once they are applied. */
+    /** Whether the statement was stopped for other commits, and must run again. */
     private boolean hasYielded;
 
     /** The error for the limit that the transaction has exceeded; null if there is none. */
@@ -57,19 +57,19 @@ final class DraftAttempt implements Attempt {
         hasYielded = false;
     }
 
-    void setOnPending(boolean hasPendingCommits) {
-        isOnPending = hasPendingCommits;
+    void setDelaysCommits(boolean delays) {
+        delaysCommits = delays;
     }
 
     boolean hasYielded() {
         return hasYielded;
     }
 
-    /** Stops the transaction's draft, if pending commits lie beneath it. */
-    void yieldToPending() {
-        if (isOnPending) {
+    /** Stops the transaction's draft, if other commits may be waiting for the connection. */
+    void yieldToCommits() {
+        if (delaysCommits) {
             hasYielded = true;
-            throw new CommandRejectedException("The statement must wait for the pending commits.");
+            throw new CommandRejectedException("The statement must wait for other commits.");
         }
     }
 
@@ -118,8 +118,8 @@ final class DraftAttempt implements Attempt {
         if (exceeded != null) {
             throw new CommandRejectedException(String.valueOf(exceeded.getMessage()));
         }
-        if (System.nanoTime() - startNanos > MAX_NANOS_ON_PENDING) {
-            yieldToPending();
+        if (System.nanoTime() - startNanos > MAX_DELAY_NANOS) {
+            yieldToCommits();
         }
     }
 

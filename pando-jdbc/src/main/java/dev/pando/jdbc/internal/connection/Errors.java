@@ -10,6 +10,7 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 import org.sqlite.core.Codes;
@@ -57,8 +58,13 @@ final class Errors {
     }
 
     static SQLTransactionRollbackException outdatedReads() {
-        return conflict("What the transaction has read may be outdated, because it did not hold the write lock all the"
-                + " time, or a commit before it has failed. It was rolled back, so run it again.");
+        return conflict("The transaction's results may be outdated, so it was rolled back. Run it again. It began as"
+                + " read-only, or lost the write lock, for example after a pause longer than the option lease.");
+    }
+
+    /** Returns whether a statement was cancelled or has timed out, or the cluster is unavailable. */
+    static boolean isStopOrOutage(SQLException error) {
+        return "57014".equals(error.getSQLState()) || "08006".equals(error.getSQLState());
     }
 
     static boolean isConflict(SQLException error) {
@@ -70,9 +76,9 @@ final class Errors {
         return unavailable(String.valueOf(cause.getMessage()), cause);
     }
 
-    static SQLException unavailable(String message, Throwable cause) {
+    static SQLException unavailable(String message, @Nullable Throwable cause) {
         if (cause instanceof CommandRejectedException) {
-            return new SQLTransactionRollbackException(cause.getMessage(), "40000", cause);
+            return new SQLTransactionRollbackException(message, "40000", cause);
         }
         return new SQLTransientConnectionException(message, "08006", cause);
     }

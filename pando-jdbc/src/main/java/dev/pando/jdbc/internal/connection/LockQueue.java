@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.DriverService.Afterwards;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import java.sql.SQLException;
@@ -63,6 +64,12 @@ final class LockQueue {
         private volatile boolean hasWrites;
         private int turns;
 
+        /** How long the current statement waits for the lock. */
+        private Duration timeout = Duration.ZERO;
+
+        /** Whether the member's lease may have passed during a turn. A renewal may have taken the lock again since. */
+        private volatile boolean hasLapsed;
+
         /** Whether the leader has granted the lock during the latest turn. */
         private boolean isGranted;
 
@@ -83,7 +90,7 @@ final class LockQueue {
 
         /** Returns whether only the member's clock shows that the transaction has had the lock from its start. */
         boolean reliesOnClock() {
-            return turns == 1 && !isGranted && equals(current) && lock.isWithinLease();
+            return turns == 1 && !isGranted && !hasLapsed && equals(current) && lock.isWithinLease();
         }
 
         /** Returns once the transaction has the lock. The local store and the pending commits then hold all writes. */
@@ -105,11 +112,25 @@ final class LockQueue {
             return call(() -> lock.awaitPlace(endNanos, cancellation));
         }
 
-        private void hold(Duration timeout, Shortcut shortcut) throws SQLException {
+        /** Returns whether the transaction runs without the lock, after {@link #holdOrGuess}. */
+        boolean isGuessing() {
+            return !isGranted && !lock.isHeld();
+        }
+
+        /** Waits for the commits of earlier transactions, like for the lock. */
+        void awaitDecision(Chain chain) throws SQLException {
+            call(() -> {
+                lock.awaitDecision(chain, System.nanoTime() + timeout.toNanos(), cancellation);
+                return true;
+            });
+        }
+
+        private void hold(Duration wanted, Shortcut shortcut) throws SQLException {
+            timeout = wanted;
             cancellation = new CompletableFuture<>();
             while (true) {
                 try {
-                    holdWithin(timeout, shortcut);
+                    holdWithin(shortcut);
                     return;
                 } catch (SQLException e) {
                     release();
@@ -120,7 +141,7 @@ final class LockQueue {
             }
         }
 
-        private void holdWithin(Duration timeout, Shortcut shortcut) throws SQLException {
+        private void holdWithin(Shortcut shortcut) throws SQLException {
             thread = Thread.currentThread();
             long endNanos = System.nanoTime() + timeout.toNanos();
             boolean hasTurn = equals(current);
@@ -161,6 +182,9 @@ final class LockQueue {
             if (equals(current)) {
                 long nowNanos = System.nanoTime();
                 usedNanos = nowNanos;
+                if (!lock.isWithinLease()) {
+                    hasLapsed = true;
+                }
                 lock.renewIfDue(nowNanos);
             }
         }

@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.RaftException;
+import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverService.Afterwards;
 import dev.pando.jdbc.internal.store.DriverStore;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class MemberLock {
     /** For how long after its grant the member starts further transactions while another one waits. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final String NO_MAJORITY =
+            "The transaction changed nothing, because its member cannot reach a majority or has stopped.";
 
     final Duration lease;
 
@@ -158,11 +162,11 @@ final class MemberLock {
             return client.submit(new DriverService.Lock(owner, lease.toMillis()), until(endNanos));
         } catch (RaftException e) {
             String holder = applied().holder();
-            if (!holder.isEmpty() && !holder.equals(owner)) {
+            if ((!holder.isEmpty() && !holder.equals(owner))
+                    || !pending.on(stores.get()).isEmpty()) {
                 requireTime(endNanos);
             }
-            throw Errors.unavailable(
-                    "The transaction changed nothing, because its member cannot reach a majority or has stopped.", e);
+            throw Errors.unavailable(NO_MAJORITY, e);
         }
     }
 
@@ -186,18 +190,10 @@ final class MemberLock {
         CompletableFuture<Boolean> news = new CompletableFuture<>();
         waiter = new Waiter(hasNews, news);
         onChange();
-        Duration wait = Collections.min(List.of(leaseLeft, until(endNanos)));
         try {
-            CompletableFuture.anyOf(news, cancellation).get(wait.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            throw Errors.interrupted("the write lock", e);
-        } catch (ExecutionException | TimeoutException e) {
-            // The caller requests the lock again.
+            awaitEither(news, cancellation, Collections.min(List.of(leaseLeft, until(endNanos))));
         } finally {
             waiter = null;
-        }
-        if (cancellation.isDone()) {
-            throw Errors.cancelledWait();
         }
         queued.beginTurn();
     }
@@ -207,6 +203,30 @@ final class MemberLock {
         Waiter current = waiter;
         if (current != null && current.hasNews.getAsBoolean()) {
             current.news.complete(true);
+        }
+    }
+
+    /** Returns once the leader has decided some commits. To a transaction, that is a wait for the lock. */
+    void awaitDecision(Chain chain, long endNanos, CompletableFuture<?> cancellation) throws SQLException {
+        CompletableFuture<Boolean> decided = chain.isAccepted().exceptionally(failure -> false);
+        awaitEither(decided, cancellation, until(endNanos));
+        if (!decided.isDone()) {
+            throw timedOut();
+        }
+    }
+
+    /** Returns after an event, or after a time. */
+    private static void awaitEither(CompletableFuture<?> event, CompletableFuture<?> cancellation, Duration time)
+            throws SQLException {
+        try {
+            CompletableFuture.anyOf(event, cancellation).get(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            throw Errors.interrupted("the write lock", e);
+        } catch (ExecutionException | TimeoutException e) {
+            // The caller checks what has happened.
+        }
+        if (cancellation.isDone()) {
+            throw Errors.cancelledWait();
         }
     }
 
@@ -268,9 +288,16 @@ final class MemberLock {
     /** @throws SQLException if a wait for the lock has lasted until its end */
     void requireTime(long endNanos) throws SQLException {
         if (endNanos - System.nanoTime() <= 0) {
-            String member = applied().holdingMember();
-            String holder = member.isEmpty() ? "other writers" : "a transaction on " + member;
-            throw Errors.conflict("The database is locked by " + holder + ", and busy_timeout has passed.");
+            throw timedOut();
         }
+    }
+
+    private SQLException timedOut() {
+        if (!canServe.getAsBoolean()) {
+            return Errors.unavailable(NO_MAJORITY, null);
+        }
+        String member = applied().holdingMember();
+        String holder = member.isEmpty() ? "other writers" : "a transaction on " + member;
+        return Errors.conflict("The database is locked by " + holder + ", and busy_timeout has passed.");
     }
 }

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteException;
 
 /**
  * One transaction of a connection, or one statement in auto-commit mode. Until its first write, it reads a snapshot,
@@ -222,13 +221,16 @@ final class Transaction {
 
     /**
      * Runs and commits a write in auto-commit mode. The application sees nothing of it before the commit, so it needs no
-     * lock beforehand. If the leader rejects it, or an outdated state may have caused its error, it runs again.
+     * lock beforehand. If it is slow, the leader rejects it, or an outdated state may have caused its error, it runs again.
      */
     <T> T writeAlone(Step<T> step) throws SQLException {
         if (claim.isLasting()) {
             return write(step);
         }
         claim.holdOrGuess(lockTimeout);
+        if (claim.isGuessing()) {
+            draft.markAsGuess();
+        }
         long endNanos = System.nanoTime() + options.busyTimeout().toNanos();
         while (true) {
             Optional<T> result = tryAlone(step);
@@ -251,7 +253,7 @@ final class Transaction {
             result = draft.run(step).get();
             proposal = draft.finish();
         } catch (SQLException e) {
-            boolean mayFollowFromData = e instanceof SQLiteException;
+            boolean mayFollowFromData = !Errors.isStopOrOutage(e);
             if (Errors.isConflict(e) || (mayFollowFromData && !claim.isGranted())) {
                 return Optional.empty();
             }

@@ -51,6 +51,10 @@ public record DriverUrl(
             throw new IllegalArgumentException(
                     "The URL must name the member's data directory, as in " + PREFIX + "./data.");
         }
+        if (parts[0].matches(".*[;&][\\w-]+=.*")) {
+            throw new IllegalArgumentException("Options must follow the directory after a question mark, as in "
+                    + PREFIX + "./data?lease=5s&consistency=local.");
+        }
         Properties all = DriverProperties.ofParameters(parts.length == 1 ? "" : parts[1]);
         given.stringPropertyNames().forEach(name -> all.put(name, given.getProperty(name))); // includes the defaults
         given.forEach((name, value) -> all.put(name.toString(), value.toString()));

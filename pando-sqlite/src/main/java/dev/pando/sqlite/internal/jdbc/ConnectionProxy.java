@@ -128,6 +128,17 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         }
     }
 
+    /**
+     * Ends the transaction because a statement demands that. sqlite-jdbc would then commit each later statement at once,
+     * so a connection that a pool may lend out again begins the next transaction.
+     */
+    void rollBackForStatement() {
+        transaction.discard();
+        if (connections.turns != null && !isAutoCommit) {
+            transaction.beginNext();
+        }
+    }
+
     private Savepoint setSavepoint(@Nullable String name) throws SQLException {
         isAutoCommit = false;
         savepointCount++;

@@ -62,6 +62,11 @@ final class LogicalTransaction {
         if (state != State.NONE) {
             throw error("cannot start a transaction within a transaction");
         }
+        beginNext();
+    }
+
+    /** Like {@link #begin}, when no transaction is open. */
+    void beginNext() {
         state = State.BEGUN;
         backend.transactionBegun();
     }

@@ -127,7 +127,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         switch (statement.parsed.kind()) {
             case INSERT, UPDATE_OR_DELETE, ANALYZE, DEFINITION -> {
                 transaction.beforeWrite();
-                return backend.write(statement, values, transaction::discard);
+                return backend.write(statement, values, connection::rollBackForStatement);
             }
             case SELECT, REPORT -> {
                 return new Backend.Result(backend.report(statement, values), 0);
