@@ -16,6 +16,7 @@ import dev.pando.sqlite.internal.changes.Changes;
 import dev.pando.sqlite.internal.changes.Inputs;
 import dev.pando.sqlite.internal.changes.SqlCode;
 import dev.pando.sqlite.internal.changes.Write;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,14 +44,18 @@ final class PendingCommitsTest {
 
     private final Gate gate = new Gate("only");
     private final List<Connection> opened = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
     private String url;
     private Member member;
     private ServiceClient service;
     private Connection first;
 
     @BeforeEach
-    void start(@TempDir Path dir) throws SQLException {
-        url = "jdbc:pando:" + dir + "?lease=10m";
+    void start() throws SQLException {
+        url = "jdbc:pando:" + directory + "?lease=10m";
         member = PandoDriver.start(url, gate.register(SqlService.options(url)));
         service = SqlService.SERVICE.of(member);
         first = connect("");
@@ -228,6 +234,21 @@ final class PendingCommitsTest {
         assertThat(member.log().committed() - before).isLessThan(60);
         assertThat(service.await(new DriverService.Holder(), String::isEmpty, Duration.ofSeconds(20)))
                 .isPresent();
+    }
+
+    /** SQLite reuses its log only if no snapshot is open. Otherwise the member later waits seconds for that snapshot. */
+    @Test
+    void committingTransactionsOwnSnapshotDoesNotHoldTheWriteAheadLog() throws Exception {
+        rows(first, "CREATE TABLE t (v, filler)", "INSERT INTO t VALUES (1, 0)");
+        for (int i = 0; i < 200; i++) {
+            rows(first, "BEGIN", READ, "UPDATE t SET filler = zeroblob(" + (100_000 + i) + ")", "COMMIT");
+        }
+
+        try (Stream<Path> files = Files.walk(directory)) {
+            assertThat(files.filter(file -> file.toString().endsWith("-wal")))
+                    .isNotEmpty()
+                    .allMatch(log -> log.toFile().length() < 12 << 20);
+        }
     }
 
     @Test

@@ -45,7 +45,7 @@ final class DriverMutants {
             Mutant.of(
                     "driver-draft-ignores-earlier-reads",
                     "What a transaction has read before its first write does not count.",
-                    JDBC.edit("internal/connection/SnapshotReads", "snapshot.head.equals(head)", "true")),
+                    JDBC.edit("internal/connection/SnapshotReads", "seen.equals(head)", "true")),
             Mutant.of(
                     "driver-draft-ignores-later-commits",
                     "A dropped draft repeats only its writes on a later state.",

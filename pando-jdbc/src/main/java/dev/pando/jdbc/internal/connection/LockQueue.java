@@ -88,9 +88,14 @@ final class LockQueue {
             return isGranted;
         }
 
+        /** Returns whether, by the member's clock, no other transaction can have the lock now. */
+        boolean isWithinLease() {
+            return equals(current) && lock.isWithinLease();
+        }
+
         /** Returns whether only the member's clock shows that the transaction has had the lock from its start. */
         boolean reliesOnClock() {
-            return turns == 1 && !isGranted && !hasLapsed && equals(current) && lock.isWithinLease();
+            return turns == 1 && !isGranted && !hasLapsed && isWithinLease();
         }
 
         /** Returns once the transaction has the lock. The local store and the pending commits then hold all writes. */

@@ -13,12 +13,16 @@ final class SnapshotReads {
     private final History<Step<?>> reads = new History<>();
     private @Nullable Snapshot snapshot;
 
+    /** The snapshot's state, which outlasts it; null before the first read. */
+    private @Nullable Head seen;
+
     @Nullable Snapshot snapshot() {
         return snapshot;
     }
 
     void begin(Snapshot taken) {
         snapshot = taken;
+        seen = taken.head;
     }
 
     void add(Step<?> read) {
@@ -31,10 +35,10 @@ final class SnapshotReads {
      * @param onState runs a read on that state
      */
     boolean holdAt(Head head, Function<Step<?>, Outcome<?>> onState) {
-        if (snapshot == null || snapshot.head.equals(head)) {
+        if (seen == null || seen.equals(head)) {
             return true;
         }
-        if (!reads.isComplete()) {
+        if (snapshot == null || !reads.isComplete()) {
             return false;
         }
         for (Step<?> read : reads.entries()) {
@@ -47,6 +51,7 @@ final class SnapshotReads {
         return true;
     }
 
+    /** Gives the snapshot back. The reads then hold only on its own state. */
     void end() {
         if (snapshot != null) {
             snapshot.removeUser();

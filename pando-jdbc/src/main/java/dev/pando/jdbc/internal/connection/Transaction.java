@@ -328,7 +328,14 @@ final class Transaction {
         }
     }
 
+    /**
+     * SQLite can reuse its write-ahead log only if no snapshot is open when the member applies a commit. The transaction
+     * therefore keeps its snapshot only if it may have lost the lock, and must then check its reads again.
+     */
     private boolean submit(Proposal proposal) throws SQLException {
+        if (claim.isWithinLease()) {
+            reads.end();
+        }
         Duration timeout = options.busyTimeout().plus(proposal.replayTime());
         return claim.call(() -> Waits.awaitCommit(claim.send(proposal), timeout));
     }
