@@ -53,6 +53,8 @@ module dev.pando {
             dev.pando.testkit,
             dev.pando.service;
     exports dev.pando.internal.format to
+            dev.pando.http,
+            dev.pando.micrometer,
             dev.pando.service,
             dev.pando.testkit;
     exports dev.pando.internal.limit to

@@ -2,6 +2,7 @@ package dev.pando;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.ListedState;
 import dev.pando.internal.format.Roles;
 import java.util.List;
 import java.util.Optional;
@@ -95,8 +96,8 @@ public record GroupListing(
                     .filter(replica -> Roles.isVoter(replica.role()))
                     .toList();
             List<String> healthy = voters.stream()
-                    .filter(voter ->
-                            voter.state().equals("running") && voter.problem().isEmpty())
+                    .filter(voter -> ListedState.RUNNING.matches(voter.state())
+                            && voter.problem().isEmpty())
                     .map(Replica::host)
                     .toList();
             return leader.filter(healthy::contains).isPresent() && 2 * healthy.size() > voters.size();

@@ -5,6 +5,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.format.MachineKinds;
+import dev.pando.internal.format.MemberState;
 import dev.pando.internal.format.Roles;
 import java.util.List;
 import java.util.Locale;
@@ -244,8 +245,9 @@ public record Status(
                 .filter(member -> Roles.isVoter(member.role()))
                 .map(MemberStatus::state)
                 .toList();
-        long acknowledging =
-                states.stream().filter(List.of("ok", "catching-up")::contains).count();
+        long acknowledging = states.stream()
+                .filter(state -> MemberState.OK.matches(state) || MemberState.CATCHING_UP.matches(state))
+                .count();
         return (int) Math.max(0, acknowledging - (states.size() / 2 + 1));
     }
 

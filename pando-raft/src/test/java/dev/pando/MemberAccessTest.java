@@ -39,7 +39,7 @@ final class MemberAccessTest {
 
         assertThatThrownBy(() -> options.start(LISTEN))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("ine 1");
+                .hasMessageContaining("has a mistake in line 1.");
         assertThatThrownBy(() -> options.host(LISTEN, group -> options)).isInstanceOf(StartException.class);
         assertThat(dir.resolve("data")).doesNotExist();
     }

@@ -5,6 +5,7 @@ import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.MemberState;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.HashMap;
@@ -84,9 +85,9 @@ final class PeerMeters {
 
     /** Unlike the silence, this is also known of a peer that has never responded to this leader. */
     private static long isResponding(Status.MemberStatus peer) {
-        return switch (peer.state()) {
-            case "unknown" -> -1;
-            case "unreachable" -> 0;
+        return switch (MemberState.of(peer.state())) {
+            case UNKNOWN -> -1;
+            case UNREACHABLE -> 0;
             default -> 1;
         };
     }

@@ -8,6 +8,7 @@ import dev.pando.internal.service.Evaluator;
 import dev.pando.service.CommandCodec.Keyed;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;

@@ -5,6 +5,7 @@ import dev.pando.internal.service.AbandonableRun.Handler;
 import dev.pando.service.Deadlines.Due;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.SharedStore;
 import java.nio.ByteBuffer;

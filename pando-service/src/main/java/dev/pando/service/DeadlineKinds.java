@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
+import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.store.EffectStore;
 import java.util.List;
 

@@ -6,6 +6,7 @@ import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
 import dev.pando.service.agenda.AgendaScope;
 import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.values.Nulls;
 import java.util.List;

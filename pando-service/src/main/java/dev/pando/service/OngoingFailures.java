@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.Status.Failure;
+import dev.pando.service.effects.TransactionBatch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -4,6 +4,7 @@ import dev.pando.StateMachine;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
+import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.store.EffectStore;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.pando.MachineContext;
 import dev.pando.StoreMetrics;
 import dev.pando.internal.service.Migratable;
 import dev.pando.service.keys.KeyTable;
+import dev.pando.service.keys.StoredKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import dev.pando.Alarm;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.Status;
+import dev.pando.internal.format.MachineState;
 import dev.pando.testkit.fault.OperatorCheck;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -29,7 +30,7 @@ final class NeedlessStops {
         for (MachineStatus machine :
                 status.machines().map(MachinesStatus::details).orElse(List.of())) {
             boolean isAtFailedCommand = machine.trouble().contains(" failed to apply entry ");
-            if (machine.state().equals("halted") && !isAtFailedCommand) {
+            if (MachineState.HALTED.matches(machine.state()) && !isAtFailedCommand) {
                 fail.accept(machine.trouble());
             }
         }

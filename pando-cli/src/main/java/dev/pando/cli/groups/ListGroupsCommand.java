@@ -14,6 +14,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.host.fleet.metadata.HostConditions;
+import dev.pando.internal.format.ListedState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -119,7 +120,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
     }
 
     private static String describe(GroupListing.Replica replica) {
-        if (!replica.state().equals("running")) {
+        if (!ListedState.RUNNING.matches(replica.state())) {
             return replica.host() + " (" + replica.state() + ")";
         }
         return switch (replica.role()) {

@@ -9,6 +9,7 @@ import dev.pando.cli.support.TerminalText;
 import dev.pando.host.fleet.survey.LossPlan;
 import dev.pando.host.fleet.survey.LossPlan.Effect;
 import dev.pando.host.fleet.survey.LossPlan.Loss;
+import dev.pando.internal.format.ListedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +63,7 @@ final class PlanReport {
 
     private static String describe(Group group) {
         String hosts = group.replicas().stream()
-                .filter(replica -> !replica.state().equals("missing"))
+                .filter(replica -> !ListedState.MISSING.matches(replica.state()))
                 .map(GroupListing.Replica::host)
                 .collect(Collectors.joining(", "));
         String kind = group.isOrphan() ? "orphan " : "cluster ";

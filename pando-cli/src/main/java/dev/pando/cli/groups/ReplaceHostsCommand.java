@@ -12,7 +12,7 @@ import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.client.groups.HostAliases;
-import dev.pando.host.fleet.survey.ReplicaState;
+import dev.pando.internal.format.ListedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -117,7 +117,7 @@ final class ReplaceHostsCommand extends GroupsSubcommand {
         return listing.groups().stream()
                 .filter(group -> !group.isOrphan())
                 .flatMap(group -> group.replicas().stream())
-                .filter(replica -> replica.state().equals(ReplicaState.State.MISSING.label()))
+                .filter(replica -> replica.state().equals(ListedState.MISSING.label()))
                 .anyMatch(replica -> hosts.contains(replica.host()));
     }
 

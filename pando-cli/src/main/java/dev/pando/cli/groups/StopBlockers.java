@@ -9,6 +9,8 @@ import dev.pando.cli.output.Roles;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.internal.Failures;
+import dev.pando.internal.format.ListedState;
+import dev.pando.internal.format.MemberState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,8 +95,8 @@ final class StopBlockers {
      */
     private static boolean mayHoldOnlyRightState(Replica own, Group group, List<Trouble> alarms) {
         if (alarms.isEmpty()
-                || own.state().equals("missing")
-                || own.memberState().equals("halted")) {
+                || ListedState.MISSING.matches(own.state())
+                || MemberState.HALTED.matches(own.memberState())) {
             return false;
         }
         boolean isOnlyVoter = group.replicas().stream()
@@ -117,7 +119,7 @@ final class StopBlockers {
                         host.address(),
                         Optional.empty(),
                         "voter",
-                        isAbsent ? host.condition() : "running",
+                        isAbsent ? host.condition() : ListedState.RUNNING.label(),
                         problem,
                         0));
             }
@@ -163,14 +165,14 @@ final class StopBlockers {
         if (mustBeHealthy && !replica.problem().isEmpty()) {
             return isFull(replica) ? "disk full" : "unhealthy";
         }
-        if (mustBeHealthy && replica.memberState().equals("replaying")) {
+        if (mustBeHealthy && MemberState.REPLAYING.matches(replica.memberState())) {
             return "replaying";
         }
         return isLearner || replica.commitIndex() < requiredIndex ? "catching up" : "";
     }
 
     private static boolean isRunning(Replica replica) {
-        return replica.state().equals("running");
+        return ListedState.RUNNING.matches(replica.state());
     }
 
     private static boolean isFull(Replica replica) {

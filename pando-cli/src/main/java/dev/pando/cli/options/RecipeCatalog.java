@@ -7,6 +7,7 @@ import dev.pando.Status;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Recipe;
+import dev.pando.internal.format.MachineState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -21,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * name them. A name that the user gave is then accepted unchecked.
  */
 public final class RecipeCatalog {
-    private static final String RETIRED = "retired";
-
     private final Recipe recipe;
     private final List<MachineStatus> machines;
 
@@ -42,8 +41,7 @@ public final class RecipeCatalog {
         Optional<MachinesStatus> status = reported.machines();
         machines = status.map(MachinesStatus::details).orElse(List.of());
         candidates = machines.stream()
-                .filter(machine ->
-                        machine.kind().equals(recipe.kind) && !machine.state().equals(RETIRED))
+                .filter(machine -> machine.kind().equals(recipe.kind) && !MachineState.RETIRED.matches(machine.state()))
                 .toList();
         areNamesUnknown = (isFromWitness || status.isPresent()) && machines.isEmpty();
     }
@@ -113,6 +111,7 @@ public final class RecipeCatalog {
 
     private static String described(MachineStatus machine) {
         String kind = machine.kind().isEmpty() ? "no kind" : machine.kind();
-        return "'" + machine.name() + "' (" + (machine.state().equals(RETIRED) ? RETIRED : kind) + ")";
+        return "'" + machine.name() + "' (" + (MachineState.RETIRED.matches(machine.state()) ? machine.state() : kind)
+                + ")";
     }
 }

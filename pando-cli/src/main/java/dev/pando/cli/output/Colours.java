@@ -2,6 +2,7 @@ package dev.pando.cli.output;
 
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.internal.format.MemberState;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,11 +28,11 @@ public enum Colours {
 
     /** Colours a {@link dev.pando.Status.MemberStatus#state}, which may be followed by more text. */
     String state(String state) {
-        return switch (state.replaceAll(" .*", "")) {
-            case "ok" -> in(GREEN, state);
-            case "unreachable", "disk-full", "stalled", "halted", "stuck" -> in(RED, state);
-            case "probing", "catching-up", "repairing", "replaying" -> in(YELLOW, state);
-            default -> state;
+        MemberState known = MemberState.of(state.replaceAll(" .*", ""));
+        return switch (known) {
+            case OK -> in(GREEN, state);
+            case UNKNOWN, OTHER -> state;
+            default -> in(known.isImpaired() && known != MemberState.REPAIRING ? RED : YELLOW, state);
         };
     }
 

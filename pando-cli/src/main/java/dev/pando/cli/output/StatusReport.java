@@ -8,6 +8,7 @@ import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.MemberState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -149,8 +150,8 @@ public final class StatusReport {
     /** The status has the state machines of the reporting member only. */
     private static String haltsElsewhere(Status status) {
         return status.members().stream()
-                        .anyMatch(member ->
-                                member.state().equals("halted") && !member.id().equals(status.self()))
+                        .anyMatch(member -> MemberState.HALTED.matches(member.state())
+                                && !member.id().equals(status.self()))
                 ? "The log and the readiness of each halted member give its reason.%n%n".formatted()
                 : "";
     }
@@ -165,7 +166,8 @@ public final class StatusReport {
 
     /** Returns the member's state, with a percentage if it is a learner or is catching up. */
     private static String state(MemberStatus member) {
-        boolean isBehind = member.state().equals("catching-up") || member.role().equals("learner");
+        boolean isBehind =
+                MemberState.CATCHING_UP.matches(member.state()) || member.role().equals("learner");
         return isBehind && member.percent() >= 0 ? member.state() + " " + member.percent() + "%" : member.state();
     }
 

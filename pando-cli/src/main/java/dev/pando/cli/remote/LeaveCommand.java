@@ -6,6 +6,7 @@ import dev.pando.PandoClient;
 import dev.pando.cli.options.ConnectionOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
+import dev.pando.internal.format.ListedState;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -44,7 +45,7 @@ public final class LeaveCommand extends RemoteCommand {
             List<String> running = groups.list().groups().stream()
                     .filter(group -> group.name().equals(name))
                     .flatMap(group -> group.replicas().stream())
-                    .filter(replica -> replica.state().equals("running"))
+                    .filter(replica -> ListedState.RUNNING.matches(replica.state()))
                     .map(GroupListing.Replica::host)
                     .toList();
             if (!running.contains(host)) {

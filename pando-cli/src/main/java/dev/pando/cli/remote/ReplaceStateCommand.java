@@ -12,6 +12,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.MemberState;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,7 @@ public final class ReplaceStateCommand extends RemoteCommand {
             Status status = connected.status();
             MemberSelector member = MemberSelector.find(name, Members.of(status));
             boolean replaces = isConfirmed || SafeStop.isOutvoted(status, member.id());
-            if (isIn(status, member.id(), Set.of("unreachable"))) {
+            if (isIn(status, member.id(), Set.of(MemberState.UNREACHABLE))) {
                 throw new CommandException(
                         ExitCode.UNREACHABLE,
                         "member " + member + " does not respond; nothing was changed. Start it first.");
@@ -86,7 +87,7 @@ public final class ReplaceStateCommand extends RemoteCommand {
             runOnMachine(() -> connected.replaceState(member.id()));
         } catch (CommandException e) {
             if (!(e.getCause() instanceof OutcomeUnknownException)
-                    || !isIn(connected.status(), member.id(), Set.of("repairing"))) {
+                    || !isIn(connected.status(), member.id(), Set.of(MemberState.REPAIRING))) {
                 throw e;
             }
             environment.err().println("waiting for member " + member + " to copy the leader's state");
@@ -105,19 +106,23 @@ public final class ReplaceStateCommand extends RemoteCommand {
             boolean isNamed = status.alarms().stream()
                     .filter(alarm -> alarm.kind() != Alarm.Kind.RECOVERY_CONFLICT)
                     .anyMatch(alarm -> alarm.members().contains(id));
-            if (isIn(status, id, Set.of("unreachable"))) {
+            if (isIn(status, id, Set.of(MemberState.UNREACHABLE))) {
                 return false;
             }
-            if (!isNamed && isIn(status, id, Set.of("ok", "replaying"))) {
+            if (!isNamed && isIn(status, id, Set.of(MemberState.OK, MemberState.REPLAYING))) {
                 return true;
             }
-            boolean mayBeCopying = isIn(status, id, Set.of("repairing", "probing", "catching-up", "unknown"));
+            boolean mayBeCopying = isIn(
+                    status,
+                    id,
+                    Set.of(MemberState.REPAIRING, MemberState.PROBING, MemberState.CATCHING_UP, MemberState.UNKNOWN));
             pollsLeft = mayBeCopying ? SETTLING_POLLS : pollsLeft - 1;
         }
         return false;
     }
 
-    private static boolean isIn(Status status, MemberId id, Set<String> states) {
-        return status.members().stream().anyMatch(member -> member.id().equals(id) && states.contains(member.state()));
+    private static boolean isIn(Status status, MemberId id, Set<MemberState> states) {
+        return status.members().stream()
+                .anyMatch(member -> member.id().equals(id) && states.contains(MemberState.of(member.state())));
     }
 }

@@ -6,6 +6,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.internal.format.MachineState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,7 +39,8 @@ public final class RetireCommand extends RemoteCommand {
             if (isConfirmed) {
                 runOnMachine(() -> connected.retire(name));
             }
-            isRetired = isConfirmed || find(connected).state().equals("retired");
+            isRetired =
+                    isConfirmed || MachineState.RETIRED.matches(find(connected).state());
         }
         environment.out().println(json ? json(isRetired) : text(isRetired));
     }

@@ -12,6 +12,7 @@ import dev.pando.cli.output.StatusReport;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.MemberState;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,8 @@ import java.util.stream.Collectors;
  */
 final class SafeStop {
     private static final int POLL_MS = 1000;
-    private static final Set<String> UNHEALTHY = Set.of("halted", "stuck", "disk-full");
+    private static final Set<MemberState> UNHEALTHY =
+            Set.of(MemberState.HALTED, MemberState.STUCK, MemberState.DISK_FULL);
 
     private SafeStop() {}
 
@@ -63,7 +65,7 @@ final class SafeStop {
                     return status;
                 }
                 reason = missing.isEmpty() ? "another full voter: none would remain" : describe(missing);
-                fullDisk.check(missing.stream().anyMatch(each -> each.state().equals("disk-full")), reason);
+                fullDisk.check(missing.stream().anyMatch(each -> MemberState.DISK_FULL.matches(each.state())), reason);
             } else if (Duration.ofNanos(System.nanoTime() - couldCommitNanos).compareTo(timeout) >= 0) {
                 throw new CommandException(
                         ExitCode.UNREACHABLE,
@@ -97,7 +99,7 @@ final class SafeStop {
                 && status.members().stream()
                         .anyMatch(member -> member.id().equals(id)
                                 && !member.isWitness()
-                                && !member.state().equals("halted"));
+                                && !MemberState.HALTED.matches(member.state()));
     }
 
     static boolean isOutvoted(Status status, MemberId id) {
@@ -124,7 +126,8 @@ final class SafeStop {
     private static boolean isHealthy(Status status, MemberId id) {
         return !isOutvoted(status, id)
                 && status.members().stream()
-                        .noneMatch(member -> member.id().equals(id) && UNHEALTHY.contains(member.state()));
+                        .noneMatch(
+                                member -> member.id().equals(id) && UNHEALTHY.contains(MemberState.of(member.state())));
     }
 
     /** Only the leader knows the state of every member. */
@@ -137,7 +140,7 @@ final class SafeStop {
         return status.members().stream()
                 .anyMatch(member -> member.id().equals(id)
                         && Roles.isVoter(member.role())
-                        && !member.state().equals("unreachable"));
+                        && !MemberState.UNREACHABLE.matches(member.state()));
     }
 
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
@@ -151,7 +154,7 @@ final class SafeStop {
                 .filter(member -> !Roles.isVoter(member.role())
                         || !keepsUp(member, earlierCommitIndex)
                         || (isHealthy && !isHealthy(status, member.id()))
-                        || (isHealthy && member.state().equals("replaying")))
+                        || (isHealthy && MemberState.REPLAYING.matches(member.state())))
                 .toList();
     }
 
@@ -161,10 +164,9 @@ final class SafeStop {
      * So does a replaying one, whose results the unhealthy member may be unable to confirm.
      */
     private static boolean keepsUp(MemberStatus member, long earlierCommitIndex) {
-        return switch (member.state()) {
-            case "ok" -> true;
-            case "catching-up", "replaying", "halted", "stuck", "disk-full" ->
-                member.matchIndex() >= earlierCommitIndex;
+        return switch (MemberState.of(member.state())) {
+            case OK -> true;
+            case CATCHING_UP, REPLAYING, HALTED, STUCK, DISK_FULL -> member.matchIndex() >= earlierCommitIndex;
             default -> false;
         };
     }

@@ -11,6 +11,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.internal.format.MachineState;
 import dev.pando.service.tools.RemoteService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,7 +55,7 @@ abstract class ServiceCommand extends DataCommand {
     final Optional<List<String>> serviceNames() {
         return client().status().machines().map(MachinesStatus::details).map(machines -> machines.stream()
                 .filter(machine -> RemoteService.isService(machine.kind()))
-                .filter(machine -> !machine.state().equals("retired"))
+                .filter(machine -> !MachineState.RETIRED.matches(machine.state()))
                 .map(MachineStatus::name)
                 .toList());
     }

@@ -34,8 +34,6 @@ final class LogEndpoints {
     private final LogEventIds ids;
     private final SharedTail tail;
 
-    /** Maximum size of a JSON-encoded payload. Fits any payload in Base64, and any text without heavy escaping. */
-
     /** Whether the member has state machines, which is fixed when it starts. */
     private final boolean hasMachines;
 

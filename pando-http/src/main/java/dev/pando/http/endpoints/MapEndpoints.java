@@ -160,12 +160,16 @@ public final class MapEndpoints {
 
     /** Rejects a key that the sharded map would look for in another group. */
     private void checkShard(Exchange exchange, String key) {
-        service.group().ifPresent(group -> ShardedMap.redirect(served(exchange).name(), group, key)
-                .ifPresent(right -> {
-                    throw ProblemException.invalid("The key '" + ClientText.brief(key) + "' belongs to shard '" + right
-                            + "', not to '" + group + "', so nothing was changed. Write it under /groups/" + right
-                            + ".");
-                }));
+        String group = service.group().orElse(null);
+        if (group == null) {
+            return;
+        }
+        Optional<String> rightShard = ShardedMap.redirect(served(exchange).name(), group, key);
+        if (rightShard.isPresent()) {
+            throw ProblemException.invalid("The key '" + ClientText.brief(key) + "' belongs to shard '"
+                    + rightShard.get() + "', not to '" + group + "', so nothing was changed. Write it under /groups/"
+                    + rightShard.get() + ".");
+        }
     }
 
     private void put(Exchange exchange) {

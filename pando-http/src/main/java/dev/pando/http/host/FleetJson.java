@@ -11,6 +11,7 @@ import dev.pando.GroupListing.HostLoad;
 import dev.pando.Trouble;
 import dev.pando.http.json.Json;
 import dev.pando.http.status.StatusJson;
+import dev.pando.internal.format.ListedState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -157,8 +158,8 @@ final class FleetJson {
     /** A running replica's problem may be the exception of a state machine, which can quote a command. */
     private static boolean mayQuoteData(Group group) {
         return group.replicas().stream()
-                .anyMatch(replica ->
-                        replica.state().equals("running") && !replica.problem().isEmpty());
+                .anyMatch(replica -> ListedState.RUNNING.matches(replica.state())
+                        && !replica.problem().isEmpty());
     }
 
     /** Limits each kind separately, so that thousands of one kind do not hide another. */

@@ -11,11 +11,11 @@ import dev.pando.Status.MemberStatus;
 import dev.pando.http.access.Rights;
 import dev.pando.http.json.Json;
 import dev.pando.http.status.StatusJson;
+import dev.pando.internal.format.MemberState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupSummary(
         String name, HostedGroup.State state, @Nullable Status status, String trouble) {
-    private static final Set<String> IMPAIRED =
-            Set.of("unreachable", "disk-full", "stalled", "repairing", "halted", "stuck");
-
     static GroupSummary of(Host host, HostedGroup group, Rights rights) {
         Member member = host.member(group.name()).orElse(null);
         if (member != null) {
@@ -83,7 +80,7 @@ record GroupSummary(
             return Stream.of("The group is degraded: the leader cannot rely on all voters. Its host says which.");
         }
         return status.members().stream()
-                .filter(each -> IMPAIRED.contains(each.state()))
+                .filter(each -> MemberState.of(each.state()).isImpaired())
                 .map(each -> "The replica at " + each.address() + " is " + each.state() + ".");
     }
 

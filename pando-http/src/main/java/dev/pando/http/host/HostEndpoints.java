@@ -13,6 +13,7 @@ import dev.pando.http.request.Exchange;
 import dev.pando.http.request.Route;
 import dev.pando.http.status.StatusJson;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.format.MemberState;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -103,7 +104,7 @@ final class HostEndpoints {
                 Share share = shares.computeIfAbsent(member.address(), address -> new Share());
                 share.replicas++;
                 share.leaders += member.role().equals("leader") ? 1 : 0;
-                share.unreachable += member.state().equals("unreachable") ? 1 : 0;
+                share.unreachable += MemberState.UNREACHABLE.matches(member.state()) ? 1 : 0;
             }
         }
         return shares;

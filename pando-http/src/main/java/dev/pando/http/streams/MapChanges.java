@@ -8,6 +8,7 @@ import dev.pando.Member;
 import dev.pando.http.json.Json;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
+import dev.pando.internal.format.MachineState;
 import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.limit.SharedBudget;
 import dev.pando.recipes.MapValue;
@@ -98,9 +99,9 @@ public final class MapChanges {
         }
         for (MachineStatus machine :
                 member.status().machines().map(MachinesStatus::details).orElse(List.of())) {
-            if (machine.name().equals(name) && machine.state().equals("halted")) {
+            if (machine.name().equals(name) && MachineState.HALTED.matches(machine.state())) {
                 endAll(new ProblemException(Problem.HALTED, "The watch ended. " + machine.trouble()));
-            } else if (machine.name().equals(name) && machine.state().equals("retired")) {
+            } else if (machine.name().equals(name) && MachineState.RETIRED.matches(machine.state())) {
                 endAll(new ProblemException(
                         Problem.NOT_DONE, "The watch ended because the map '" + name + "' was retired."));
             }

@@ -1,5 +1,6 @@
 package dev.pando.client.connection;
 
+import dev.pando.internal.format.MemberState;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.status.PeerReport;
 import dev.pando.status.ReportField;
@@ -39,8 +40,6 @@ final class MemberMonitor {
     private static final int LARGE_RESULT_BYTES = 1 << 10;
 
     /** The state in which a member lists itself while its state machines make no progress. */
-    private static final String STUCK = "stuck";
-
     /** A shorter turn at a snapshot is not worth a move to another member. */
     private static final long LONG_SNAPSHOT_MS = 250;
 
@@ -196,8 +195,8 @@ final class MemberMonitor {
         Packet.StatusReply status = latest == null ? null : latest.status();
         return status != null
                 && status.members().stream()
-                        .anyMatch(member -> member.id().equals(status.self())
-                                && member.state().equals(STUCK));
+                        .anyMatch(member ->
+                                member.id().equals(status.self()) && MemberState.STUCK.matches(member.state()));
     }
 
     /** Returns how long ago a slow transfer last made progress, or the connection opened. */

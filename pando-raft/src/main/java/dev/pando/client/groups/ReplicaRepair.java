@@ -11,6 +11,7 @@ import dev.pando.host.fleet.plan.Task;
 import dev.pando.host.fleet.survey.GroupView;
 import dev.pando.host.fleet.survey.ReplicaState;
 import dev.pando.host.fleet.survey.Survey;
+import dev.pando.internal.format.ListedState;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
 import java.util.List;
@@ -103,11 +104,11 @@ record ReplicaRepair(FleetClient client, String name, String host) {
         String blocked = "Group '" + name + "' cannot be changed now. " + group.trouble() + " Nothing has changed.";
         if (group.clusters() > 1) {
             throw new NotDoneException(blocked);
-        } else if (replica.state() == ReplicaState.State.UNREACHABLE) {
+        } else if (replica.state() == ListedState.UNREACHABLE) {
             throw new NoLeaderException("Host " + replica.host()
                     + " did not respond. Nothing has changed. Retry when it is up, or drain it if it"
                     + " is permanently lost.");
-        } else if (!replica.isDown() && replica.state() != ReplicaState.State.MISSING) {
+        } else if (!replica.isDown() && replica.state() != ListedState.MISSING) {
             throw new NotDoneException(subject + " is " + replica.state().label()
                     + ". Only one that has failed, is stopped or is missing can be replaced.");
         } else if (replica.isUnfinishedMove()) {

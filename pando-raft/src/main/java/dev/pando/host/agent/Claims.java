@@ -19,6 +19,7 @@ import dev.pando.host.fleet.survey.GroupView;
 import dev.pando.host.fleet.survey.ReplicaState;
 import dev.pando.host.fleet.survey.Survey;
 import dev.pando.host.fleet.survey.Surveyor;
+import dev.pando.internal.format.ListedState;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
@@ -260,9 +261,9 @@ final class Claims {
         boolean wasMember = false;
         for (ReplicaState replica : owner.replicas()) {
             boolean isRecoveredMember = Objects.equals(replica.member(), recovered.id());
-            boolean isUp = replica.isRunning() || replica.state() == ReplicaState.State.STARTING;
+            boolean isUp = replica.isRunning() || replica.state() == ListedState.STARTING;
             boolean isGivenUp = isRecoveredMember
-                    || replica.state() == ReplicaState.State.MISSING
+                    || replica.state() == ListedState.MISSING
                     || succession.lostHosts().contains(replica.host())
                     || survey.isGivenUp(replica.host());
             if (isRecoveredMember && !isUp) {

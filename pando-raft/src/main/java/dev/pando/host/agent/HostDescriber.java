@@ -11,6 +11,7 @@ import dev.pando.host.fleet.protocol.CallerScope;
 import dev.pando.host.fleet.protocol.HostDetails;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Provenance;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.local.ReplicaView;
 import java.io.IOException;
 import java.util.HashSet;
@@ -137,7 +138,7 @@ final class HostDescriber {
         Set<MemberId> running = new HashSet<>(Set.of(resources.directory().id()));
         if (!survivors.isEmpty() && isController()) {
             local.metadata().member().status().members().stream()
-                    .filter(member -> !member.state().equals("unreachable"))
+                    .filter(member -> !MemberState.UNREACHABLE.matches(member.state()))
                     .map(member -> ownState().hosts().get(member.address()))
                     .filter(record -> record != null && record.isEnrolled())
                     .forEach(record -> running.add(record.id()));

@@ -5,6 +5,7 @@ import dev.pando.HostedGroup.State;
 import dev.pando.Member;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.journal.Journal;
@@ -12,7 +13,6 @@ import dev.pando.transport.Transport;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -21,10 +21,6 @@ import java.util.function.ToLongFunction;
  * stay idle.
  */
 final class HostSummary {
-    /** The states in which a leader cannot rely on a member. Catching up is normal under load. */
-    private static final Set<String> IMPAIRED =
-            Set.of("unreachable", "stalled", "repairing", "disk-full", "halted", "stuck");
-
     private final List<ReplicaView> views;
     private final List<Running> running = new ArrayList<>();
     private HostStatus.Totals totals;
@@ -43,7 +39,9 @@ final class HostSummary {
         }
 
         boolean isDegraded() {
-            return leads() && status.members().stream().anyMatch(each -> IMPAIRED.contains(each.state()));
+            return leads()
+                    && status.members().stream()
+                            .anyMatch(each -> MemberState.of(each.state()).isImpaired());
         }
 
         /** One or two voters never have a spare. */

@@ -17,6 +17,7 @@ import dev.pando.host.fleet.protocol.Ownership;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.HostConflict;
@@ -118,7 +119,7 @@ record ReplicaReports(HostResources host, ReplicaTable replicas) {
         String state = status.members().stream()
                 .filter(member -> member.id().equals(status.self()))
                 .map(Status.MemberStatus::state)
-                .filter(List.of("halted", "replaying")::contains)
+                .filter(own -> MemberState.HALTED.matches(own) || MemberState.REPLAYING.matches(own))
                 .findAny()
                 .orElse("");
         List<Alarm> alarms = status.alarms().stream()

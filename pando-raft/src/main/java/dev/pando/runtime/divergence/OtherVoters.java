@@ -3,9 +3,8 @@ package dev.pando.runtime.divergence;
 import dev.pando.Status;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.health.ClusterHealth;
-import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.status.PeerReport;
 import java.util.HashMap;
@@ -19,17 +18,12 @@ import java.util.TreeSet;
  * on the node's event loop.
  */
 public final class OtherVoters {
-    private static final String PROBING = "probing";
-
-    /** The state of a voter from which no report has arrived yet. */
-    private static final String UNKNOWN = "unknown";
-
     /** The states in which a voter serves clients, or may do so. */
-    private static final Set<String> MAY_SERVE = Set.of(ClusterHealth.OK, PROBING, UNKNOWN);
+    private static final Set<MemberState> MAY_SERVE = Set.of(MemberState.OK, MemberState.PROBING, MemberState.UNKNOWN);
 
     /** The states of a voter whose results are unconfirmed, or may be. */
-    private static final Set<String> MAY_BE_REPLAYING =
-            Set.of(ClusterHealth.REPLAYING, NodeMonitor.UNREACHABLE, PROBING, UNKNOWN);
+    private static final Set<MemberState> MAY_BE_REPLAYING =
+            Set.of(MemberState.REPLAYING, MemberState.UNREACHABLE, MemberState.PROBING, MemberState.UNKNOWN);
 
     private final NodeContext node;
     private final StatusPoller poller;
@@ -54,7 +48,7 @@ public final class OtherVoters {
 
     /** Returns whether another member leads, and is replaying. */
     public boolean isLeaderReplaying() {
-        return ClusterHealth.REPLAYING.equals(states().get(node.core().leader()));
+        return states().get(node.core().leader()) == MemberState.REPLAYING;
     }
 
     /** Returns the other full voters that are known not to be replaying. */
@@ -69,41 +63,41 @@ public final class OtherVoters {
     }
 
     /** A state such as {@code halted} hides whether a voter is replaying, so the voter's own report decides then. */
-    private boolean isConfirmed(MemberId voter, String state) {
-        if (state.equals(ClusterHealth.OK)) {
+    private boolean isConfirmed(MemberId voter, MemberState state) {
+        if (state == MemberState.OK) {
             return true;
         }
         PeerReport report = poller.of(voter);
         return !MAY_BE_REPLAYING.contains(state) && report != null && !report.get(PeerReport.REPLAYING);
     }
 
-    private Map<MemberId, String> states() {
-        Map<MemberId, String> listed = node.isLeader() ? listedHere() : listedByLeader();
-        Map<MemberId, String> states = new HashMap<>();
+    private Map<MemberId, MemberState> states() {
+        Map<MemberId, MemberState> listed = node.isLeader() ? listedHere() : listedByLeader();
+        Map<MemberId, MemberState> states = new HashMap<>();
         for (Server voter : node.configuration().voters()) {
             if (!voter.isWitness() && !voter.id().equals(node.self())) {
-                states.put(voter.id(), listed.getOrDefault(voter.id(), UNKNOWN));
+                states.put(voter.id(), listed.getOrDefault(voter.id(), MemberState.UNKNOWN));
             }
         }
         return states;
     }
 
     /** Leaves out a responsive follower without a report, because the listing then assumes that it is well. */
-    private Map<MemberId, String> listedHere() {
-        Map<MemberId, String> listed = new HashMap<>();
+    private Map<MemberId, MemberState> listedHere() {
+        Map<MemberId, MemberState> listed = new HashMap<>();
         for (Status.MemberStatus member : ownListing) {
-            if (poller.of(member.id()) != null || member.state().equals(NodeMonitor.UNREACHABLE)) {
-                listed.put(member.id(), member.state());
+            if (poller.of(member.id()) != null || MemberState.UNREACHABLE.matches(member.state())) {
+                listed.put(member.id(), MemberState.of(member.state()));
             }
         }
         return listed;
     }
 
-    private Map<MemberId, String> listedByLeader() {
-        Map<MemberId, String> listed = new HashMap<>();
+    private Map<MemberId, MemberState> listedByLeader() {
+        Map<MemberId, MemberState> listed = new HashMap<>();
         PeerReport leader = poller.ofLeader();
         if (leader != null) {
-            leader.status().members().forEach(member -> listed.put(member.id(), member.state()));
+            leader.status().members().forEach(member -> listed.put(member.id(), MemberState.of(member.state())));
         }
         return listed;
     }

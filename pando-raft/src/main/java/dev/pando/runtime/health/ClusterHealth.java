@@ -5,6 +5,7 @@ import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.context.MachinesLookup;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.DiskBudget;
@@ -32,13 +33,6 @@ import org.jspecify.annotations.Nullable;
  * reached. Runs on the node's event loop, except where a method says otherwise.
  */
 public final class ClusterHealth {
-    // States in which a member lists itself.
-    public static final String OK = "ok";
-    public static final String HALTED = "halted";
-    public static final String STUCK = "stuck";
-    public static final String REPLAYING = "replaying";
-    public static final String DISK_FULL = "disk-full";
-
     private static final Readiness FULL = new Readiness(Readiness.State.DISK_UNWRITABLE, Failures.DISK_FULL);
 
     private final NodeContext node;
@@ -98,14 +92,14 @@ public final class ClusterHealth {
         return message == null ? null : new Readiness(Readiness.State.HALTED, message);
     }
 
-    /** Returns {@link #OK}, {@link #DISK_FULL}, {@link #HALTED} or {@link #STUCK}. */
-    public String state() {
+    /** Returns {@link MemberState#OK}, {@link MemberState#DISK_FULL}, {@link MemberState#HALTED} or {@link MemberState#STUCK}. */
+    public MemberState state() {
         if (isDiskFull()) {
-            return DISK_FULL;
+            return MemberState.DISK_FULL;
         } else if (halt() != null) {
-            return HALTED;
+            return MemberState.HALTED;
         }
-        return stuck() == null ? OK : STUCK;
+        return stuck() == null ? MemberState.OK : MemberState.STUCK;
     }
 
     /** See {@link MachineHealth#prefersAnotherLeader}. The member then also reports itself as recently slow. */
@@ -196,15 +190,15 @@ public final class ClusterHealth {
 
     // Other members
 
-    /** Returns the state in which a member last listed itself; {@link #OK} if that is unknown. */
-    public String stateOf(MemberId member) {
+    /** Returns the state in which a member last listed itself; {@link MemberState#OK} if that is unknown. */
+    public MemberState stateOf(MemberId member) {
         HealthReport report = of(member);
-        return report == null ? OK : report.state();
+        return report == null ? MemberState.OK : report.state();
     }
 
     /** Returns whether a member's disk is full, and it has also used up the space that it had preallocated. */
     public boolean awaitsSpace(MemberId member) {
-        return stateOf(member).equals(DISK_FULL) && !PeerReport.valueIn(poller.of(member), PeerReport.STORING);
+        return stateOf(member) == MemberState.DISK_FULL && !PeerReport.valueIn(poller.of(member), PeerReport.STORING);
     }
 
     /** Returns whether a member's state machines were recently slow, and so may soon be stuck if it leads. */
@@ -223,7 +217,7 @@ public final class ClusterHealth {
         }
         return report.status().members().stream()
                 .filter(listed -> listed.id().equals(member))
-                .anyMatch(listed -> listed.state().equals(HALTED));
+                .anyMatch(listed -> MemberState.HALTED.matches(listed.state()));
     }
 
     /** Returns whether a member's state machines are known to have reached an index without a halt. */
@@ -272,7 +266,7 @@ public final class ClusterHealth {
             return false;
         }
         HealthReport health = HealthReport.of(report);
-        return health.state().equals(OK) && health.isHealthyAt(index) && !report.get(PeerReport.NO_QUORUM);
+        return health.state() == MemberState.OK && health.isHealthyAt(index) && !report.get(PeerReport.NO_QUORUM);
     }
 
     /** Returns whether another responsive voter is fit to lead, as far as it has applied the log. */
@@ -286,7 +280,7 @@ public final class ClusterHealth {
     /** Returns whether a member is halted at an entry that it could skip as the leader, and could win an election. */
     public boolean canLeadSkip(MemberId member) {
         PeerReport report = poller.of(member);
-        if (report == null || !stateOf(member).equals(HALTED)) {
+        if (report == null || stateOf(member) != MemberState.HALTED) {
             return false;
         }
         boolean needsOtherState = report.get(PeerReport.WRONG_STATE) || report.get(PeerReport.NEEDED_SNAPSHOT) != 0;

@@ -1,6 +1,7 @@
 package dev.pando.runtime.health;
 
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.MemberState;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.context.NodeContext;
@@ -87,9 +88,7 @@ public final class HaltLimit {
     public boolean mayHaveHealthyVoter() {
         for (Server voter : node.configuration().voters()) {
             boolean isOtherFullVoter = !voter.id().equals(node.self()) && !voter.isWitness();
-            if (isOtherFullVoter
-                    && node.isResponsive(voter.id())
-                    && health.stateOf(voter.id()).equals(ClusterHealth.OK)) {
+            if (isOtherFullVoter && node.isResponsive(voter.id()) && health.stateOf(voter.id()) == MemberState.OK) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.health;
 
+import dev.pando.internal.format.MemberState;
 import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param haltedIndex the index at which a state machine was halted by then; 0 if none was
  * @param isLogAtLimit whether the member is a leader that rejects commands: see {@link HaltLimit}
  */
-record HealthReport(String state, @Nullable String problem, long checkedIndex, long haltedIndex, boolean isLogAtLimit) {
+record HealthReport(
+        MemberState state, @Nullable String problem, long checkedIndex, long haltedIndex, boolean isLogAtLimit) {
     static final long NOT_HALTED = 0;
     static final long ANY_INDEX = Long.MAX_VALUE;
 
     static HealthReport of(PeerReport report) {
         Packet.StatusReply status = report.status();
-        String state = stateOfSender(status);
-        if (state.equals(ClusterHealth.DISK_FULL)) {
+        MemberState state = stateOfSender(status);
+        if (state == MemberState.DISK_FULL) {
             return withoutHalt(state, "Its disk is full.", ANY_INDEX);
         }
         Packet.MachinesStatus machines = status.machines();
@@ -31,25 +33,25 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
         String problem = null;
         if (machines.haltedIndex() != NOT_HALTED) {
             problem = machines.trouble();
-        } else if (state.equals(ClusterHealth.STUCK)) {
+        } else if (state == MemberState.STUCK) {
             problem = "Its state machines are stuck. Its readiness says why.";
         }
         boolean isLogAtLimit = report.get(PeerReport.LOG_AT_LIMIT);
         return new HealthReport(state, problem, checkedIndexOf(report, machines), machines.haltedIndex(), isLogAtLimit);
     }
 
-    static HealthReport withoutHalt(String state, @Nullable String problem, long checkedIndex) {
+    static HealthReport withoutHalt(MemberState state, @Nullable String problem, long checkedIndex) {
         return new HealthReport(state, problem, checkedIndex, NOT_HALTED, /* isLogAtLimit= */ false);
     }
 
-    private static String stateOfSender(Packet.StatusReply status) {
-        String state = ClusterHealth.OK;
+    private static MemberState stateOfSender(Packet.StatusReply status) {
+        MemberState state = MemberState.OK;
         for (Packet.MemberStatus member : status.members()) {
             if (member.id().equals(status.self())) {
-                state = member.state();
+                state = MemberState.of(member.state());
             }
         }
-        return state.equals(ClusterHealth.REPLAYING) ? ClusterHealth.OK : state; // that member is healthy
+        return state == MemberState.REPLAYING ? MemberState.OK : state; // that member is healthy
     }
 
     /**
@@ -67,7 +69,7 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
     }
 
     boolean isStuck() {
-        return state.equals(ClusterHealth.STUCK);
+        return state == MemberState.STUCK;
     }
 
     boolean isHealthy() {

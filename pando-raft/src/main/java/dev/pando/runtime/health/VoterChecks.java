@@ -9,6 +9,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.context.NodeContext;
 import java.util.List;
 import java.util.Map;
@@ -239,7 +240,7 @@ public final class VoterChecks {
             return Optional.ofNullable(health.reportOrPoll(member, start.index, start.nanos));
         }
         // Without state machines, no entry can make a member unhealthy.
-        return Optional.of(HealthReport.withoutHalt(ClusterHealth.OK, /* problem= */ null, start.index));
+        return Optional.of(HealthReport.withoutHalt(MemberState.OK, /* problem= */ null, start.index));
     }
 
     private HealthReport ownReport(Start start) {

@@ -5,6 +5,7 @@ import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.peer.PeerConnections;
@@ -180,6 +181,6 @@ public final class LeaderPriorityMonitor {
 
     /** Returns whether this member has a problem that is worse than being slow. */
     private boolean hasFailed() {
-        return !health.isHealthy() && !health.state().equals(ClusterHealth.STUCK);
+        return !health.isHealthy() && health.state() != MemberState.STUCK;
     }
 }

@@ -7,6 +7,7 @@ import dev.pando.core.Role;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLogger;
@@ -22,9 +23,6 @@ import org.slf4j.event.Level;
  * otherwise.
  */
 public final class NodeMonitor {
-    /** The state that a leader reports for an unresponsive member. */
-    public static final String UNREACHABLE = "unreachable";
-
     private final NodeContext node;
     private final NodeMetrics metrics;
     private final EventHistory events;
@@ -123,10 +121,9 @@ public final class NodeMonitor {
             return;
         }
         for (Status.MemberStatus member : now) {
-            boolean isUnresponsive = member.state().equals(UNREACHABLE);
+            boolean isUnresponsive = MemberState.UNREACHABLE.matches(member.state());
             boolean wasUnresponsive = former.stream()
-                    .anyMatch(then ->
-                            then.id().equals(member.id()) && then.state().equals(UNREACHABLE));
+                    .anyMatch(then -> then.id().equals(member.id()) && MemberState.UNREACHABLE.matches(then.state()));
             if (isUnresponsive != wasUnresponsive) {
                 String who = "Member " + member.id().brief() + " at " + member.address();
                 record(

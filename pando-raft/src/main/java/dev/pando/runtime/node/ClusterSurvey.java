@@ -1,11 +1,5 @@
 package dev.pando.runtime.node;
 
-import static dev.pando.runtime.health.ClusterHealth.DISK_FULL;
-import static dev.pando.runtime.health.ClusterHealth.HALTED;
-import static dev.pando.runtime.health.ClusterHealth.OK;
-import static dev.pando.runtime.health.ClusterHealth.REPLAYING;
-import static dev.pando.runtime.health.ClusterHealth.STUCK;
-
 import dev.pando.Status;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.RaftCore;
@@ -13,8 +7,8 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.status.PeerReport;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
@@ -36,13 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterSurvey {
 
-    private static final String CATCHING_UP = "catching-up";
-
-    private static final String STALLED = "stalled";
-    private static final String REPAIRING = "repairing";
-
     /** The states that a member reports of itself when it cannot be relied on to acknowledge entries. */
-    private static final Set<String> IMPAIRED = Set.of(DISK_FULL, STALLED, REPAIRING);
+    private static final Set<MemberState> CANNOT_STORE =
+            Set.of(MemberState.DISK_FULL, MemberState.STALLED, MemberState.REPAIRING);
 
     /** A member is stalled when it has stored nothing for this many election timeouts, although entries wait. */
     private static final int STALL_TIMEOUTS = 2;
@@ -73,7 +63,7 @@ final class ClusterSurvey {
             FollowerStatus follower = followers.get(server.id());
             Status.MemberStatus member = memberStatus(server, follower);
             members.add(member);
-            if (isReliable(member.state(), follower)) {
+            if (isReliable(MemberState.of(member.state()), follower)) {
                 reliable.add(server.id());
             }
         }
@@ -105,7 +95,7 @@ final class ClusterSurvey {
                     id,
                     address,
                     role(id),
-                    ownState(),
+                    ownState().label(),
                     durable,
                     lagOf(durable),
                     0,
@@ -116,12 +106,13 @@ final class ClusterSurvey {
         int known = components.peers.announcedLevel(id);
         int level = known == 0 ? -1 : known;
         if (follower == null) {
-            return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level, server.isWitness());
+            return new Status.MemberStatus(
+                    id, address, role(id), MemberState.UNKNOWN.label(), -1, -1, -1, -1, level, server.isWitness());
         }
         int silentTicks =
                 components.quiescence == null ? follower.silentTicks() : components.quiescence.silentTicks(follower);
         long silentMs = (long) silentTicks * node.config().core().tickMs();
-        String state = state(follower, silentMs);
+        String state = state(follower, silentMs).label();
         if (!follower.hasAnswered()) {
             return new Status.MemberStatus(id, address, role(id), state, -1, -1, -1, -1, level, server.isWitness());
         }
@@ -142,48 +133,48 @@ final class ClusterSurvey {
         return node.configuration().isVoter(id) ? "voter" : node.configuration().isLearner(id) ? "learner" : "replica";
     }
 
-    private String ownState() {
-        String health = components.health.state();
-        if (health.equals(DISK_FULL)) {
-            return DISK_FULL;
+    private MemberState ownState() {
+        MemberState health = components.health.state();
+        if (health == MemberState.DISK_FULL) {
+            return MemberState.DISK_FULL;
         } else if (components.writer.waitingNanos() > stallNanos()) {
-            return STALLED;
+            return MemberState.STALLED;
         } else if (components.repairCoordinator.isRepairing()
                 || (components.machines != null && components.machines.isReplacing())) {
-            return REPAIRING;
+            return MemberState.REPAIRING;
         }
-        return health.equals(OK) && components.isReplaying() ? REPLAYING : health;
+        return health == MemberState.OK && components.isReplaying() ? MemberState.REPLAYING : health;
     }
 
-    private String state(FollowerStatus follower, long silentMs) {
+    private MemberState state(FollowerStatus follower, long silentMs) {
         if (silentMs > node.config().electionTimeoutMs()) {
-            return NodeMonitor.UNREACHABLE;
+            return MemberState.UNREACHABLE;
         }
-        String reported = components.health.stateOf(follower.member());
-        if (IMPAIRED.contains(reported)) {
+        MemberState reported = components.health.stateOf(follower.member());
+        if (CANNOT_STORE.contains(reported)) {
             return reported;
         } else if (follower.state() == FollowerStatus.State.SNAPSHOT) {
-            return CATCHING_UP;
+            return MemberState.CATCHING_UP;
         } else if (follower.state() != FollowerStatus.State.PIPELINE) {
-            return "probing";
+            return MemberState.PROBING;
         }
         Lagging lag = lagging.get(follower.member());
         if (lag != null && node.loop().nanoTime() - lag.sinceNanos > stallNanos()) {
-            return STALLED;
-        } else if (reported.equals(HALTED) || reported.equals(STUCK)) {
+            return MemberState.STALLED;
+        } else if (reported == MemberState.HALTED || reported == MemberState.STUCK) {
             return reported;
         } else if (PeerReport.valueIn(components.poller.of(follower.member()), PeerReport.REPLAYING)) {
-            return REPLAYING;
+            return MemberState.REPLAYING;
         }
-        return lag == null ? OK : CATCHING_UP;
+        return lag == null ? MemberState.OK : MemberState.CATCHING_UP;
     }
 
     private long stallNanos() {
         return STALL_TIMEOUTS * node.config().electionTimeoutNanos();
     }
 
-    private static boolean isReliable(String state, @Nullable FollowerStatus follower) {
-        return (state.equals(OK) || state.equals(CATCHING_UP) || state.equals(REPLAYING))
+    private static boolean isReliable(MemberState state, @Nullable FollowerStatus follower) {
+        return (state == MemberState.OK || state == MemberState.CATCHING_UP || state == MemberState.REPLAYING)
                 && (follower == null || follower.state() == FollowerStatus.State.PIPELINE);
     }
 
@@ -278,12 +269,14 @@ final class ClusterSurvey {
 
     /** Relies on the follower's own report, because to the leader a slow link also looks like a stall. */
     private boolean cannotStore(Status.MemberStatus follower) {
-        String reported = components.health.stateOf(follower.id());
-        return isUnreachable(follower) || components.health.awaitsSpace(follower.id()) || reported.equals(STALLED);
+        MemberState reported = components.health.stateOf(follower.id());
+        return isUnreachable(follower)
+                || components.health.awaitsSpace(follower.id())
+                || reported == MemberState.STALLED;
     }
 
     private static boolean isUnreachable(Status.MemberStatus member) {
-        return member.state().equals(NodeMonitor.UNREACHABLE);
+        return MemberState.UNREACHABLE.matches(member.state());
     }
 
     private static List<Status.MemberStatus> followingVoters(

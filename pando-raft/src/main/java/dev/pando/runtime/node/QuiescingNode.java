@@ -3,9 +3,9 @@ package dev.pando.runtime.node;
 import dev.pando.Status.Failure;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.channel.Channel;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.WakeCause;
-import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.quiescence.Replica;
 import dev.pando.transport.Packet;
@@ -21,7 +21,7 @@ final class QuiescingNode implements Replica {
     private final CoreObserver observer;
 
     /** The health at the last tick. A change wakes the replica, so that its peers learn of it. */
-    private String health = ClusterHealth.OK;
+    private MemberState health = MemberState.OK;
 
     /** The ongoing failures at the last tick. A change also wakes the replica. */
     private List<Failure> failures = List.of();
@@ -41,7 +41,7 @@ final class QuiescingNode implements Replica {
 
     @Override
     public boolean isIdle() {
-        return health.equals(components.health.state())
+        return health == components.health.state()
                 && failures.equals(components.monitor.failures().all())
                 && Component.areAllIdle(node);
     }

@@ -16,12 +16,12 @@ import dev.pando.core.RaftCore;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
+import dev.pando.internal.format.MemberState;
 import dev.pando.runtime.authorization.StatusRedaction;
 import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.Notifier;
 import dev.pando.runtime.metrics.AvailabilityMonitor;
-import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.Alarms;
@@ -173,7 +173,7 @@ public final class StatusPublisher {
     private List<Status.MemberStatus> withCurrentContact(LoopState seen) {
         long elapsedMs = (node.loop().nanoTime() - seen.capturedNanos) / 1_000_000;
         return seen.members.stream()
-                .map(member -> !member.state().equals(NodeMonitor.UNREACHABLE) || member.lastContactMs() < 0
+                .map(member -> !MemberState.UNREACHABLE.matches(member.state()) || member.lastContactMs() < 0
                         ? member
                         : new Status.MemberStatus(
                                 member.id(),
@@ -345,7 +345,7 @@ public final class StatusPublisher {
                 member.id(),
                 member.address(),
                 role,
-                "unknown",
+                MemberState.UNKNOWN.label(),
                 -1,
                 -1,
                 -1,
@@ -438,7 +438,7 @@ public final class StatusPublisher {
         List<Status.Failure> failures = new ArrayList<>();
         for (Status.MemberStatus member : members) {
             PeerReport report = components.poller.of(member.id());
-            if (report != null && !member.state().equals(NodeMonitor.UNREACHABLE)) {
+            if (report != null && !MemberState.UNREACHABLE.matches(member.state())) {
                 failures.addAll(FailureReports.of(report.status()));
             }
         }

@@ -5,6 +5,7 @@ import dev.pando.RegisteredMachine;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
+import dev.pando.internal.format.MachineState;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
@@ -30,7 +31,9 @@ final class MachineStatuses {
             HostedMachines machines) {
         Configuration configuration = machines.configuration();
         Map<String, MachinesStatus.MachineStatus> byName = new TreeMap<>();
-        String unlisted = configuration.level() < FeatureLevel.MACHINE_CATALOG ? "running" : "pending";
+        String unlisted = configuration.level() < FeatureLevel.MACHINE_CATALOG
+                ? MachineState.RUNNING.label()
+                : MachineState.PENDING.label();
         for (RegisteredMachine<?, ?> machine : registered) {
             put(byName, machine.type().name(), machine.type().kind(), unlisted);
         }
@@ -40,7 +43,9 @@ final class MachineStatuses {
                     byName,
                     entry.name(),
                     entry.kind(),
-                    entry.isRetired() ? "retired" : isRegistered ? "running" : "pending");
+                    entry.isRetired()
+                            ? MachineState.RETIRED.label()
+                            : isRegistered ? MachineState.RUNNING.label() : MachineState.PENDING.label());
         }
         for (HostedMachine<?, ?> machine : machines.all()) {
             String postponement = machines.skips().postponed().describe(machine.id(), machine.deadlineMs());
@@ -60,7 +65,7 @@ final class MachineStatuses {
                     new MachinesStatus.MachineStatus(
                             name,
                             kind,
-                            "halted",
+                            MachineState.HALTED.label(),
                             halt.index(),
                             halt.message(),
                             MachinesStatus.Versions.NONE,

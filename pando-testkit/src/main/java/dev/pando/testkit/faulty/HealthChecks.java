@@ -6,6 +6,7 @@ import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.Readiness;
 import dev.pando.internal.MemberRemedy;
+import dev.pando.internal.format.MachineState;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
@@ -49,7 +50,7 @@ public final class HealthChecks {
             return List.of();
         }
         return machines(member).stream()
-                .filter(machine -> machine.state().equals("halted"))
+                .filter(machine -> MachineState.HALTED.matches(machine.state()))
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.MemberRemedy;
+import dev.pando.internal.format.MachineState;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
@@ -122,7 +123,7 @@ public final class WayOut {
         Node first = deployment.nodes().get(0);
         List<CompletableFuture<Boolean>> probes = new ArrayList<>();
         for (MachineStatus ledger : HealthChecks.machines(Objects.requireNonNull(first.serving()))) {
-            if (!ledger.state().equals("retired")) {
+            if (!MachineState.RETIRED.matches(ledger.state())) {
                 CompletableFuture<Boolean> probe = probeLedger(first, ledger.name());
                 probes.add(probe);
             }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Entry;
 import dev.pando.RaftException;
 import dev.pando.RemovedException;
+import dev.pando.Snapshot;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.Disk;
@@ -105,8 +106,12 @@ final class LogRepairTest {
     void corruptEntriesThatPeersHaveCompactedAreReplacedByASnapshot() {
         killAndCorruptFollower();
         compactOnOtherMembers();
+        long compacted = SimulatedCluster.member(leader).log().firstIndex() - 1;
         repairAndResume(away);
-        assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();
+        try (Snapshot snapshot = SimulatedCluster.member(away).log().snapshot().orElseThrow()) {
+            assertThat(snapshot.index()).isGreaterThanOrEqualTo(compacted);
+            assertThat(snapshot).containsExactly(new byte[] {1});
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.format.MemberState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -114,7 +115,7 @@ final class HostMonitor {
     Set<String> unreachable() {
         Set<String> hosts = new TreeSet<>(mandate.state().hosts().keySet());
         mandate.group().member().status().members().stream()
-                .filter(member -> !member.state().equals("unreachable"))
+                .filter(member -> !MemberState.UNREACHABLE.matches(member.state()))
                 .forEach(member -> hosts.remove(member.address()));
         return hosts;
     }

@@ -3,8 +3,8 @@ package dev.pando.host.fleet.controller;
 import dev.pando.Fleet;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.HostConditions;
-import dev.pando.host.fleet.survey.ReplicaState;
 import dev.pando.host.fleet.survey.Survey;
+import dev.pando.internal.format.ListedState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -132,7 +132,7 @@ final class OperationWaits {
         return survey.groups().stream()
                 .filter(group -> group.leader() != null)
                 .flatMap(group -> group.replicas().stream())
-                .anyMatch(replica -> replica.state() == ReplicaState.State.STARTING);
+                .anyMatch(replica -> replica.state() == ListedState.STARTING);
     }
 
     /**

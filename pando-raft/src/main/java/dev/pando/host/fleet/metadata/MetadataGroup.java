@@ -16,6 +16,7 @@ import dev.pando.Readiness;
 import dev.pando.Status;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.QueryFailures;
+import dev.pando.internal.format.MemberState;
 import dev.pando.internal.loop.Async;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -237,10 +238,10 @@ public final class MetadataGroup {
 
     /** Returns a host's {@link Fleet.HostState#condition}, given the leader's view of its replica. */
     public static String conditionOf(Status.MemberStatus replica) {
-        return switch (replica.state()) {
-            case "unreachable" -> HostConditions.UNREACHABLE;
-            case "disk-full" -> HostConditions.FULL;
-            case "stalled", "repairing", "halted", "stuck" -> HostConditions.UNHEALTHY;
+        return switch (MemberState.of(replica.state())) {
+            case UNREACHABLE -> HostConditions.UNREACHABLE;
+            case DISK_FULL -> HostConditions.FULL;
+            case STALLED, REPAIRING, HALTED, STUCK -> HostConditions.UNHEALTHY;
             default -> HostConditions.OK;
         };
     }

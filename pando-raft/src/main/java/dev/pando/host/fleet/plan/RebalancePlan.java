@@ -17,6 +17,7 @@ import dev.pando.host.fleet.placement.Topology;
 import dev.pando.host.fleet.survey.GroupView;
 import dev.pando.host.fleet.survey.ReplicaState;
 import dev.pando.host.fleet.survey.Survey;
+import dev.pando.internal.format.ListedState;
 import dev.pando.transport.HostPacket.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -324,7 +325,7 @@ public final class RebalancePlan {
     /** Whether a voter's host has lost it, and no successor is joining there. */
     private static boolean isLost(GroupView group, ReplicaState replica) {
         return replica.isVoter()
-                && replica.state() == ReplicaState.State.MISSING
+                && replica.state() == ListedState.MISSING
                 && group.hosts(other -> other.host().equals(replica.host())).size() == 1;
     }
 

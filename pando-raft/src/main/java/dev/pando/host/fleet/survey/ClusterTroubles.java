@@ -5,6 +5,7 @@ import dev.pando.Trouble.Action;
 import dev.pando.Trouble.Kind;
 import dev.pando.Trouble.Remedy;
 import dev.pando.host.fleet.metadata.HostConditions;
+import dev.pando.internal.format.ListedState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -80,8 +81,8 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
         if (replicas.stream().anyMatch(replica -> replica.isFenced() || diagnosis.awaitsDecision(replica.host()))) {
             return false;
         }
-        boolean isOnlyStopped = replicas.stream()
-                .allMatch(replica -> replica.isRunning() || replica.state() == ReplicaState.State.STOPPED);
+        boolean isOnlyStopped =
+                replicas.stream().allMatch(replica -> replica.isRunning() || replica.state() == ListedState.STOPPED);
         boolean hasUnhealthy = replicas.stream()
                 .anyMatch(replica -> replica.isRunning() && !replica.problem().isEmpty());
         return !isOnlyStopped && !(group.hasQuorum() && hasUnhealthy);
@@ -114,7 +115,7 @@ record ClusterTroubles(Survey survey, Diagnosis diagnosis, GroupView group) {
     /** If no replica has survived, or only failed ones, a backup can be restored once the lost hosts are removed. */
     private List<Remedy> removalsBeforeRestore() {
         boolean hasUsableSurvivor = group.replicas().stream()
-                .anyMatch(replica -> replica.report() != null && replica.state() != ReplicaState.State.FAILED);
+                .anyMatch(replica -> replica.report() != null && replica.state() != ListedState.FAILED);
         if (hasUsableSurvivor) {
             return List.of();
         }

@@ -6,6 +6,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.GroupRecord;
 import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.format.ListedState;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -155,8 +156,7 @@ public record GroupView(
                     .findFirst()
                     .orElse(null);
             if (report == null) {
-                ReplicaState.State state =
-                        reachable.contains(address) ? ReplicaState.State.MISSING : ReplicaState.State.UNREACHABLE;
+                ListedState state = reachable.contains(address) ? ListedState.MISSING : ListedState.UNREACHABLE;
                 replicas.add(new ReplicaState(address, id, entry.role(), state, /* report= */ null));
             } else {
                 unmatched.remove(report);
@@ -180,8 +180,7 @@ public record GroupView(
     }
 
     List<String> unreachableHosts() {
-        return hosts(
-                replica -> replica.state() == ReplicaState.State.UNREACHABLE && !UnknownAddress.is(replica.host()));
+        return hosts(replica -> replica.state() == ListedState.UNREACHABLE && !UnknownAddress.is(replica.host()));
     }
 
     Optional<ClusterId> id() {

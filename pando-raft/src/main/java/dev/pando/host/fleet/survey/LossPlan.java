@@ -6,6 +6,7 @@ import dev.pando.GroupListing.HostLoad;
 import dev.pando.GroupListing.Replica;
 import dev.pando.Trouble;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.format.ListedState;
 import dev.pando.internal.format.Roles;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -127,8 +128,8 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
             return Effect.RECOVERY_PENDING;
         }
         List<Replica> left = group.replicas().stream()
-                .filter(replica -> !lostHosts.contains(replica.host())
-                        && !replica.state().equals(ReplicaState.State.MISSING.label()))
+                .filter(replica ->
+                        !lostHosts.contains(replica.host()) && !replica.state().equals(ListedState.MISSING.label()))
                 .toList();
         if (left.isEmpty()) {
             return Effect.LOST;
@@ -138,7 +139,7 @@ public record LossPlan(List<String> hosts, List<Loss> groups) {
             return Effect.NO_MAJORITY;
         }
         List<Replica> running = left.stream()
-                .filter(replica -> replica.state().equals(ReplicaState.State.RUNNING.label()))
+                .filter(replica -> replica.state().equals(ListedState.RUNNING.label()))
                 .toList();
         return voters(running) < majority ? Effect.DOWN : Effect.DEGRADED;
     }

@@ -3,9 +3,9 @@ package dev.pando.host.fleet.survey;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.format.ListedState;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Role;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,25 +18,16 @@ import org.jspecify.annotations.Nullable;
  * @param report null if the replica is missing or its host did not respond
  */
 public record ReplicaState(
-        String host, @Nullable MemberId member, @Nullable Role role, State state, HostPacket.@Nullable Replica report) {
-
-    public enum State {
-        STARTING,
-        RUNNING,
-        STOPPED,
-        FAILED,
-        /** The host responded, but does not have the replica. */
-        MISSING,
-        UNREACHABLE;
-
-        public String label() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
+        String host,
+        @Nullable MemberId member,
+        @Nullable Role role,
+        ListedState state,
+        HostPacket.@Nullable Replica report) {
 
     static ReplicaState reported(
             String host, @Nullable MemberId member, @Nullable Role role, HostPacket.Replica report) {
-        return new ReplicaState(host, member, role, State.valueOf(report.state().name()), report);
+        return new ReplicaState(
+                host, member, role, ListedState.valueOf(report.state().name()), report);
     }
 
     public boolean isVoter() {
@@ -44,12 +35,12 @@ public record ReplicaState(
     }
 
     public boolean isRunning() {
-        return state == State.RUNNING;
+        return state == ListedState.RUNNING;
     }
 
     /** Whether the host has the replica's files, but does not run it. */
     public boolean isDown() {
-        return state == State.STOPPED || state == State.FAILED;
+        return state == ListedState.STOPPED || state == ListedState.FAILED;
     }
 
     /** Whether the host keeps the replica from running, because its cluster may not own the group's name. */
@@ -76,12 +67,12 @@ public record ReplicaState(
         }
         boolean isAbandonedLearner = role == Role.LEARNER && (isDown() || UnknownAddress.is(host));
         boolean isIdleMoveTarget = isUnfinishedMove() && !isChanging();
-        return state == State.MISSING || isAbandonedLearner || isIdleMoveTarget;
+        return state == ListedState.MISSING || isAbandonedLearner || isIdleMoveTarget;
     }
 
     /** Whether the replica is joining, starting or leaving, which normally ends by itself. */
     public boolean isChanging() {
-        return state == State.STARTING || (isRunning() && (role == null || role == Role.LEARNER));
+        return state == ListedState.STARTING || (isRunning() && (role == null || role == Role.LEARNER));
     }
 
     public String problem() {

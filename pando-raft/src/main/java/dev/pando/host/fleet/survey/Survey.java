@@ -12,6 +12,7 @@ import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.format.ListedState;
 import dev.pando.storage.host.TrashEntry;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
@@ -272,12 +273,12 @@ public final class Survey {
     public boolean isRestorable(GroupView group) {
         return ledger.isPresent()
                 && group.replicas().stream()
-                        .allMatch(replica -> isGone(replica) || replica.state() == ReplicaState.State.FAILED);
+                        .allMatch(replica -> isGone(replica) || replica.state() == ListedState.FAILED);
     }
 
     private boolean isGone(ReplicaState replica) {
-        return replica.state() == ReplicaState.State.MISSING
-                || (replica.state() == ReplicaState.State.UNREACHABLE && isGivenUp(replica.host()));
+        return replica.state() == ListedState.MISSING
+                || (replica.state() == ListedState.UNREACHABLE && isGivenUp(replica.host()));
     }
 
     /** Returns whether the host at an address was removed, or was missing at a rebuild and has not returned. */

@@ -20,12 +20,15 @@ final class StructureCheck {
     private static final List<String> STRUCTURAL =
             List.of("*** in database", "wrong # of entries in index", "row not in PRIMARY KEY order");
 
+    /** The scope of a check of the whole file that stops at its first finding. */
+    private static final String FIRST_FINDING = "1";
+
     private StructureCheck() {}
 
     static void verify(Link copy) throws SQLException {
         copy.interruptWhen(STEPS_PER_INTERRUPT_CHECK, Thread.currentThread()::isInterrupted);
         copy.set("ignore_check_constraints = ON");
-        boolean hasRun = check(copy, "1");
+        boolean hasRun = check(copy, FIRST_FINDING);
         if (hasRun) {
             return;
         }

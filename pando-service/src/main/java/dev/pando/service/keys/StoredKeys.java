@@ -1,8 +1,6 @@
-package dev.pando.service;
+package dev.pando.service.keys;
 
 import dev.pando.StateMachine;
-import dev.pando.service.keys.KeyTable;
-import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.Records;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code x EXPIRY ID} is empty, and orders the keys by their expiry. These names sort last.
  * </ul>
  */
-final class StoredKeys implements KeyTable {
+public final class StoredKeys implements KeyTable {
     private static final HexFormat HEX = HexFormat.of();
     private static final String COUNT = "count";
     private static final String KEY = "k";
@@ -33,7 +31,7 @@ final class StoredKeys implements KeyTable {
     private int size;
     private long earliestExpiryMs;
 
-    StoredKeys(Records records) {
+    public StoredKeys(Records records) {
         byte[] count = records.read(COUNT);
         this.records = records;
         this.size = count == null ? 0 : ByteBuffer.wrap(count).getInt();

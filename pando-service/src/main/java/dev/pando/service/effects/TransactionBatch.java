@@ -1,10 +1,7 @@
-package dev.pando.service;
+package dev.pando.service.effects;
 
 import dev.pando.internal.service.Evaluation;
 import dev.pando.service.agenda.AgendaScope;
-import dev.pando.service.effects.Effect;
-import dev.pando.service.effects.EffectChain;
-import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.SharedStore;
@@ -16,23 +13,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the handlers of one batch share on the leader. Used on the state machine thread. */
-final class TransactionBatch {
-    final Evaluation leader;
+public final class TransactionBatch {
+    public final Evaluation leader;
 
     /** The service's version, as the handlers see it. */
-    final int version;
+    public final int version;
 
     /** The request keys that this batch has used, which the store does not have yet. */
-    final Map<UUID, UsedKey> newKeys = new HashMap<>();
+    public final Map<UUID, UsedKey> newKeys = new HashMap<>();
 
     /** Fails the run that began last, if it is abandoned. Returns the effect of its command, or null for a deadline. */
-    Supplier<@Nullable Effect> onAbandoned = () -> null;
+    public Supplier<@Nullable Effect> onAbandoned = () -> null;
 
     private final Function<HandlerRun, AgendaScope> agendas;
     private final EffectChain chain;
     private final long startNanos;
 
-    TransactionBatch(Evaluation leader, int version, long lastEffectId, Function<HandlerRun, AgendaScope> agendas) {
+    public TransactionBatch(
+            Evaluation leader, int version, long lastEffectId, Function<HandlerRun, AgendaScope> agendas) {
         this.agendas = agendas;
         this.leader = leader;
         this.version = version;
@@ -40,20 +38,20 @@ final class TransactionBatch {
         this.chain = new EffectChain(lastEffectId);
     }
 
-    AgendaScope agendaOf(HandlerRun run) {
+    public AgendaScope agendaOf(HandlerRun run) {
         return agendas.apply(run);
     }
 
-    long elapsedNanos() {
+    public long elapsedNanos() {
         return leader.nanoTime() - startNanos;
     }
 
-    HandlerRun startRun(long timeoutNanos, long session) {
+    public HandlerRun startRun(long timeoutNanos, long session) {
         return new HandlerRun(leader, timeoutNanos, version, session);
     }
 
     /** Requests a turn for a handler of a store, and returns {@link SharedStore.Admission#waitMs}. */
-    long requestTurn(EffectStore<?, ?> store, long session) {
+    public long requestTurn(EffectStore<?, ?> store, long session) {
         if (!(store instanceof SharedStore shared)) {
             return 0;
         }
@@ -65,12 +63,12 @@ final class TransactionBatch {
     }
 
     /** Adds changes that the store has made without a handler. */
-    void addOwn(String name, byte[] changes) {
+    public void addOwn(String name, byte[] changes) {
         leader.addEffect(link(Effect.ofStore(name, leader.dateMs(), changes)));
     }
 
     /** Encodes the batch's next effect. */
-    byte[] link(Effect effect) {
+    public byte[] link(Effect effect) {
         return chain.extend(effect);
     }
 }

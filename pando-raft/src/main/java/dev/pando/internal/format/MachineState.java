@@ -1,0 +1,23 @@
+package dev.pando.internal.format;
+
+import java.util.Locale;
+
+/** The state of a state machine in a status. The released accessor returns its label. */
+public enum MachineState {
+    RUNNING,
+    /** Not every member has registered it. */
+    PENDING,
+    HALTED,
+    RETIRED;
+
+    private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+    /** Returns the name that the status and the packets have. */
+    public String label() {
+        return label;
+    }
+
+    public boolean matches(String state) {
+        return label.equals(state);
+    }
+}
