@@ -11,26 +11,28 @@ nav:
   - Home: README.md
   - Start here:
       - guide/getting-started.md
-      - guide/tutorial.md
-      - guide/tutorial-testing.md
-      - guide/tutorial-running.md
-      - guide/tables.md
-      - guide/serving.md
-      - guide/spring-boot.md
-      - guide/deploying.md
+      - The log:
+          - guide/log.md
+          - guide/cluster.md
+      - A service:
+          - guide/tutorial.md
+          - guide/tutorial-testing.md
+          - guide/tutorial-running.md
+          - guide/tables.md
+          - guide/serving.md
+          - guide/spring-boot.md
+          - guide/deploying.md
+      - A JDBC URL: guide/jdbc.md
   - Further basics:
       - guide/services.md
       - guide/transactions.md
       - guide/concepts.md
       - guide/errors.md
-      - guide/log.md
       - guide/recipes.md
-      - guide/jdbc.md
       - guide/sqlite.md
       - guide/sql-libraries.md
       - guide/coming-from.md
   - Advanced:
-      - guide/cluster.md
       - guide/witness.md
       - guide/groups.md
       - guide/testing.md
@@ -75,6 +77,7 @@ nav:
       - reference/sql.md
       - reference/migrations.md
       - reference/recipes.md
+      - reference/spring-boot.md
       - reference/storage-format.md
       - reference/wire-format.md
       - performance.md
