@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -282,6 +283,7 @@ final class CheckpointTest extends OnDiskFixture {
     @Tag("slow")
     void hostRunsGroupsOnItsBlockingPoolAndLimitsTheirCheckpoints() throws Exception {
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        Semaphore begun = new Semaphore(0);
         RaftOptions group = Raft.options()
                 .compaction(situation -> true)
                 .machineInDirectory(FileCounter.TYPE, context -> new FileCounter(context) {
@@ -290,6 +292,7 @@ final class CheckpointTest extends OnDiskFixture {
                         boolean isOnBlockingPool =
                                 Thread.currentThread().getName().contains("-blocking-");
                         calls.add(context.group().orElseThrow() + " " + isOnBlockingPool);
+                        begun.release();
                         Callable<Set<Path>> task = super.checkpoint(empty);
                         return () -> {
                             mayEnd.get();
@@ -298,16 +301,18 @@ final class CheckpointTest extends OnDiskFixture {
                     }
                 });
         try (Host host = TestOptions.realClock().dataDir(root).host(LISTEN, name -> group)) {
-            for (String name : List.of("a", "b", "c", "d", "e")) {
-                Member member = host.start(name);
-                add(member, 2);
-                assertThat(count(member)).isEqualTo(2);
+            for (String name : List.of("a", "b", "c", "d")) {
+                add(host.start(name), 2);
+                begun.acquire();
             }
+            Member fifth = host.start("e");
+            add(fifth, 2);
+            assertThat(count(fifth)).isEqualTo(2);
             // Only four checkpoints run at once, so that of "e" has to wait.
             assertThat(calls).containsExactly("a true", "b true", "c true", "d true");
 
             mayEnd.complete(true);
-            compact(host.member("e").orElseThrow());
+            compact(fifth);
         }
         try (Host host = TestOptions.realClock().dataDir(root).host(LISTEN, name -> group)) {
             assertThat(count(host.member("e").orElseThrow())).isEqualTo(2);
