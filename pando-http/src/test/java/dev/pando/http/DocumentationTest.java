@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
@@ -97,7 +96,7 @@ class DocumentationTest {
                                     page, example.group(1))
                             .isTrue();
                     if (example.group(1).contains("client-team-b")) {
-                        checkAsTeam(example.group(1), withTls, address.group().contains(":8081"));
+                        checkAsTeam(example.group(1), withTls);
                         continue;
                     }
                     if (address.group().contains(":8081")) {
@@ -108,7 +107,7 @@ class DocumentationTest {
                         check(example, address.group(3), bank, api);
                         continue;
                     }
-                    if (address.group(3).matches("/(locks|queues|counters).*")) {
+                    if (address.group(3).matches("/(locks|queues).*")) {
                         check(example, address.group(3), recipes.server, api);
                         continue;
                     }
@@ -134,19 +133,8 @@ class DocumentationTest {
         }
     }
 
-    /** Runs an example of the security page, which reads a key from its team's map or group. */
-    private void checkAsTeam(String command, HttpOptions withTls, boolean isOnHost)
-            throws IOException, InterruptedException {
-        if (isOnHost) {
-            ServedMap map = new ServedMap("data");
-            try (Host host = Raft.options()
-                            .dataDir(dir.resolve("teams"))
-                            .host(":0", group -> map.registerForGroup(Raft.options(), group));
-                    HttpServer server = withTls.map(map).start(host, ":0")) {
-                checkRead(command, server, ReplicatedMap.of(host.start("team-b"), "data"));
-            }
-            return;
-        }
+    /** Runs an example of the security page, which reads a key from its team's map. */
+    private void checkAsTeam(String command, HttpOptions withTls) throws IOException, InterruptedException {
         ServedMap first = new ServedMap("a-data");
         ServedMap second = new ServedMap("b-data");
         try (Member member = second.register(first.register(Raft.options()))
