@@ -36,6 +36,10 @@ final class DriverCommandsTest {
         source = new PandoDataSource("jdbc:pando:" + dir.resolve("data"));
         member = PandoDriver.start(source.getUrl(), Raft.options());
         db = source.getConnection();
+    }
+
+    /** Commits a row, and deletes it in a transaction that stays open. */
+    private void beginDeletion() throws SQLException {
         db.createStatement().execute("CREATE TABLE t AS SELECT zeroblob(500000) AS v");
         db.setAutoCommit(false);
         db.createStatement().execute("DELETE FROM t");
@@ -60,19 +64,20 @@ final class DriverCommandsTest {
 
     @Test
     void statusNamesTheHolderOfTheWriteLock() throws SQLException {
+        assertThat(output("status")).contains("JDBC write lock: free");
+
+        beginDeletion();
+
         assertThat(output("status"))
                 .contains("\nJDBC write lock: held by " + member.self().address() + " for ");
         assertThat(output("status", "--json"))
                 .contains("\"writeLock\":{\"holder\":\"" + member.self().address());
-
-        db.commit();
-
-        assertThat(output("status")).contains("JDBC write lock: free");
     }
 
     @Test
     void exportWritesTheCommittedRowsAndOverwritesNoFile() throws SQLException {
         String file = dir.resolve("copy.db").toString();
+        beginDeletion();
 
         output("export-sqlite", file);
 

@@ -207,7 +207,10 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-close-keeps-the-transaction",
                     "Closing a connection rolls nothing back.",
-                    SQLITE.edit("internal/jdbc/ConnectionProxy", "transaction.discard();", "")),
+                    SQLITE.edit(
+                            "internal/jdbc/ConnectionProxy",
+                            "transaction.discard();\n        isAutoCommit = true;",
+                            "isAutoCommit = true;")),
             Mutant.of(
                     "transaction-sql-transactions-alternate",
                     "A rollback can undo a part of another transaction.",

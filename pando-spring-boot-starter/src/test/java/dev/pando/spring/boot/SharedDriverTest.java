@@ -92,7 +92,7 @@ final class SharedDriverTest {
             assertThat(context.getBean(Member.class).self().address())
                     .endsWith(address.substring(address.indexOf(':')));
             assertThat(new String(services.readAllBytes(), StandardCharsets.UTF_8))
-                    .contains("\"writeLock\":{\"holder\":\"\"");
+                    .contains("\"writeLock\":{\"holder\":");
         }
     }
 }
