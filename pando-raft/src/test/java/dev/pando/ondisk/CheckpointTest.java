@@ -281,7 +281,7 @@ final class CheckpointTest extends OnDiskFixture {
 
     @Test
     @Tag("slow")
-    void hostRunsGroupsOnItsBlockingPoolAndLimitsTheirCheckpoints() throws Exception {
+    void hostRunsGroupsOnItsStorePoolAndLimitsTheirCheckpoints() throws Exception {
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
         Semaphore begun = new Semaphore(0);
         RaftOptions group = Raft.options()
@@ -289,9 +289,8 @@ final class CheckpointTest extends OnDiskFixture {
                 .machineInDirectory(FileCounter.TYPE, context -> new FileCounter(context) {
                     @Override
                     public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
-                        boolean isOnBlockingPool =
-                                Thread.currentThread().getName().contains("-blocking-");
-                        calls.add(context.group().orElseThrow() + " " + isOnBlockingPool);
+                        boolean isOnStorePool = Thread.currentThread().getName().contains("-stores-");
+                        calls.add(context.group().orElseThrow() + " " + isOnStorePool);
                         begun.release();
                         Callable<Set<Path>> task = super.checkpoint(empty);
                         return () -> {
