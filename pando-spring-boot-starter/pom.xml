@@ -51,12 +51,13 @@
       <artifactId>pando-service</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- For pando.http.listen. -->
+    <!-- For a data source with a jdbc:pando: URL. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-jdbc</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For pando.http.listen. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>

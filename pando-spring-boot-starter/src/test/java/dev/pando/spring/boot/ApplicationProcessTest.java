@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
@@ -139,7 +138,7 @@ final class ApplicationProcessTest {
         assertThat(dir.resolve("data")).doesNotExist();
     }
 
-    @EnableAutoConfiguration
+    @AutoConfigureWithoutDataSource
     static class WithoutServices {
         public static void main(String[] args) {
             try (ConfigurableApplicationContext context = SpringApplication.run(WithoutServices.class, args)) {

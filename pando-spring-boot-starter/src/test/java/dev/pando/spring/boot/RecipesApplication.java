@@ -11,7 +11,6 @@ import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -24,7 +23,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  * Spring's ahead-of-time processing needs one.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableAutoConfiguration
+@AutoConfigureWithoutDataSource
 @Import(Sums.class)
 public class RecipesApplication {
     public static void main(String[] args) {

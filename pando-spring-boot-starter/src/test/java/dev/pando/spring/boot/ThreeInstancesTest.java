@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.LivenessState;
@@ -39,7 +38,7 @@ final class ThreeInstancesTest {
     private final List<ConfigurableApplicationContext> running = new ArrayList<>();
 
     @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @AutoConfigureWithoutDataSource
     static class Application {}
 
     private ConfigurableApplicationContext run(String name, String... arguments) {
