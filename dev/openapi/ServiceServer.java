@@ -12,7 +12,9 @@ public final class ServiceServer {
     private ServiceServer() {}
 
     public static void main(String[] args) throws IOException {
-        RaftOptions options = Shipping.HANDLERS.register(TableShop.HANDLERS.register(Raft.options()));
+        RaftOptions withShop =
+                TableShop.HANDLERS.onOutbox(Shop.EMAILS, (id, email) -> {}).register(Raft.options());
+        RaftOptions options = Shipping.HANDLERS.register(withShop);
         try (Member member = options.ephemeral().start(":0");
                 HttpServer server = HttpServer.start(member, ":0", Shop.SERVICE, Shipping.SERVICE)) {
             System.out.println(server.uri());

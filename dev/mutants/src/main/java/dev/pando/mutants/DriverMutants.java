@@ -32,8 +32,8 @@ final class DriverMutants {
                     "A draft does not notice a declared command.",
                     JDBC.edit(
                             "internal/store/DriverStore",
-                            "leaderDateMs, applied.afterHandler());",
-                            "leaderDateMs, applied);")),
+                            "leaderDateMs, batchHead.afterHandler());",
+                            "leaderDateMs, batchHead);")),
             Mutant.of(
                     "driver-releases-a-kept-lock",
                     "Two instances run the same migration.",

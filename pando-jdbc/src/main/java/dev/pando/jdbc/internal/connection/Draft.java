@@ -208,17 +208,26 @@ final class Draft implements Drafter {
         attempt.begin();
         Recording fresh = writer.record(attempt, start);
         recording = fresh;
-        boolean isSame = steps.isComplete() && earlierReads.holdAt(beneath.tip(), step -> runOn(fresh, step));
-        List<Seen> seen = steps.entries();
-        for (int i = 0; i < seen.size() && isSame; i++) {
-            Outcome<?> again = runOn(fresh, seen.get(i).step);
-            isSame = again.isRepeatable() && again.digest().equals(seen.get(i).digest);
-        }
+        boolean isSame = repeatOn(fresh, beneath);
         if (!isSame) {
             throw Errors.outdatedReads();
         }
         base = beneath;
         return fresh;
+    }
+
+    /** Runs the transaction's reads and steps again, and returns whether they give the same results. */
+    private boolean repeatOn(Recording fresh, Chain beneath) {
+        if (!steps.isComplete()) {
+            return false;
+        }
+        boolean isSame = earlierReads.holdAt(beneath.tip(), step -> runOn(fresh, step));
+        List<Seen> seen = steps.entries();
+        for (int i = 0; i < seen.size() && isSame; i++) {
+            Outcome<?> again = runOn(fresh, seen.get(i).step);
+            isSame = again.isRepeatable() && again.digest().equals(seen.get(i).digest);
+        }
+        return isSame;
     }
 
     @Override

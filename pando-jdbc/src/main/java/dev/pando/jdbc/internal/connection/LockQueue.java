@@ -100,12 +100,25 @@ final class LockQueue {
 
         /** Returns once the transaction has the lock. The local store and the pending commits then hold all writes. */
         void hold(Duration timeout) throws SQLException {
-            hold(timeout, (hasTurn, endNanos) -> hasTurn ? lock.isHeld() : !isLasting && awaitPlace(endNanos));
+            hold(timeout, (hasTurn, endNanos) -> {
+                if (hasTurn) {
+                    return lock.isHeld();
+                }
+                if (isLasting) {
+                    return false;
+                }
+                return awaitPlace(endNanos);
+            });
         }
 
         /** Like {@link #hold}, but requests no lock that seems to be free. The commit takes that lock, or is rejected. */
         void holdOrGuess(Duration timeout) throws SQLException {
-            hold(timeout, (hasTurn, endNanos) -> lock.isUncontended() || awaitPlace(endNanos));
+            hold(timeout, (hasTurn, endNanos) -> {
+                if (lock.isUncontended()) {
+                    return true;
+                }
+                return awaitPlace(endNanos);
+            });
         }
 
         /** Like {@link #hold}, but always asks the leader, so that no commit is pending afterwards. */
@@ -157,10 +170,11 @@ final class LockQueue {
             }
             boolean needsNoRequest = shortcut.tryWithin(hasTurn, endNanos);
             if (!needsNoRequest) {
-                isGranted = call(() -> {
+                call(() -> {
                     lock.acquire(endNanos, cancellation);
                     return true;
                 });
+                isGranted = true;
             }
             touch();
         }

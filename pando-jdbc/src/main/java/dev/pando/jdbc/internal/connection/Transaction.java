@@ -33,7 +33,7 @@ final class Transaction {
 
     private boolean hasWritten;
 
-    /** Whether the transaction has read without the lock. */
+    /** Whether the transaction has waited for a read barrier. */
     private boolean hasBarrier;
 
     /** How long the current statement waits for the write lock. */

@@ -44,9 +44,9 @@ final class Decisions {
         }
         if (request instanceof DriverService.Lock wanted) {
             WriteLock next = lock.requestedBy(new WriteLock.Request(wanted.owner(), wanted.leaseMs()), nowMs);
-            return change(next, new DriverService.Turn(next.holder(), next.expiresMs() - nowMs));
+            return changeLock(next, new DriverService.Turn(next.holder(), next.expiresMs() - nowMs));
         }
-        return change(lock.without(((DriverService.Unlock) request).owner(), nowMs), null);
+        return changeLock(lock.without(((DriverService.Unlock) request).owner(), nowMs), null);
     }
 
     private static void requireLevel(Attempt attempt) {
@@ -56,7 +56,7 @@ final class Decisions {
         }
     }
 
-    private SharedStore.Evaluated change(WriteLock next, @Nullable Object result) {
+    private SharedStore.Evaluated changeLock(WriteLock next, @Nullable Object result) {
         byte[] changes = next.equals(lock) ? NO_CHANGES : new DriverChanges(next.encode(), 0, 0, NO_CHANGES).encode();
         lock = next;
         return new SharedStore.Evaluated(result, changes);
@@ -77,7 +77,7 @@ final class Decisions {
                     case PASS -> lock.without(commit.owner(), appliedMs).requestedBy(request, appliedMs);
                 };
         if (commit.changes().length == 0) {
-            return change(next, true);
+            return changeLock(next, true);
         }
         byte[] changes = new DriverChanges(next.encode(), commit.tag(), commit.dateMs(), commit.changes()).encode();
         attempt.checkLimits(changes.length);
@@ -92,14 +92,18 @@ final class Decisions {
     }
 
     private boolean fitsBatch(boolean hasForeignKeys) {
-        return !writer.isReserved() || writer.reserve().canEvaluateWith(hasForeignKeys);
+        if (!writer.isReserved()) {
+            return true;
+        }
+        return writer.reserve().canEvaluateWith(hasForeignKeys);
     }
 
     SharedStore.Admission admit(long session, long nowMs) {
         if (lock.isOpenToHandlers() && !fitsBatch(handlersHaveForeignKeys)) {
             return new SharedStore.Admission(1, NO_CHANGES);
         }
-        byte[] changes = change(lock.requestedByHandler(session, nowMs), null).changes();
+        byte[] changes =
+                changeLock(lock.requestedByHandler(session, nowMs), null).changes();
         boolean mayRun = lock.isOpenToHandlers() && fitsBatch(handlersHaveForeignKeys);
         return new SharedStore.Admission(mayRun ? 0 : Math.max(1, lock.expiresMs() - nowMs), changes);
     }

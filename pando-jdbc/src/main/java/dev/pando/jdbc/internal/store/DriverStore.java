@@ -52,7 +52,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     private volatile WriteLock lock;
 
     /** The lock after the running batch so far. */
-    private WriteLock appliedLock;
+    private WriteLock batchLock;
 
     /** When this member applied the grant to the current holder, or that holder's last commit. */
     private volatile long grantedNanos = System.nanoTime();
@@ -61,7 +61,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     private volatile Head head;
 
     /** The state after the running batch so far. */
-    private Head applied;
+    private Head batchHead;
 
     private volatile Runnable lockListener = () -> {};
 
@@ -82,9 +82,9 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         records = new DeferredRecords(database.records(), writer);
         byte[] storedLock = records.read(LOCK);
         lock = storedLock == null ? WriteLock.FREE : WriteLock.decode(storedLock);
-        appliedLock = lock;
-        applied = Head.decode(records.read(Head.RECORD));
-        head = applied;
+        batchLock = lock;
+        batchHead = Head.decode(records.read(Head.RECORD));
+        head = batchHead;
     }
 
     public WriteLock lock() {
@@ -161,22 +161,20 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     @Override
     public void apply(byte[] encoded, long leaderDateMs) {
         if (encoded[0] != DriverChanges.FORMAT) { // a handler's changes
-            applyCommit(encoded, leaderDateMs, applied.afterHandler());
+            applyCommit(encoded, leaderDateMs, batchHead.afterHandler());
             return;
         }
         DriverChanges changes = DriverChanges.decode(encoded);
         boolean isCommit = changes.statements().length > 0;
         if (isCommit) {
-            applyCommit(changes.statements(), changes.dateMs(), applied.next(changes.tag()));
+            applyCommit(changes.statements(), changes.dateMs(), batchHead.next(changes.tag()));
         }
         records.write(Map.of(LOCK, changes.lock()), List.of());
         WriteLock next = WriteLock.decode(changes.lock());
-        if (isCommit
-                || next.sinceMs() != appliedLock.sinceMs()
-                || !next.holder().equals(appliedLock.holder())) {
+        if (isCommit || next.sinceMs() != batchLock.sinceMs() || !next.holder().equals(batchLock.holder())) {
             grantedNanos = System.nanoTime();
         }
-        appliedLock = next;
+        batchLock = next;
     }
 
     private void applyCommit(byte[] statements, long dateMs, Head next) {
@@ -188,7 +186,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
             writer.stopLending(); // the member halts, which the waiting transactions must learn
             throw e;
         }
-        applied = next;
+        batchHead = next;
         records.write(Map.of(Head.RECORD, next.encode()), List.of());
     }
 
@@ -201,7 +199,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         }
         snapshots.endIdle();
         exports.endIdle();
-        lock = appliedLock;
+        lock = batchLock;
         lockListener.run();
     }
 
@@ -210,7 +208,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         records.save();
         writer.reserve().endBatch();
         snapshots.afterChange(database.schemaReloads());
-        head = applied;
+        head = batchHead;
         writer.release();
     }
 

@@ -31,7 +31,7 @@ import java.util.concurrent.Callable;
 
 /**
  * One database file of a transactional service, with the operations of an {@link EffectStore} apart from migrations.
- * Runs on the state machine thread.
+ * One thread uses it at a time: the state machine thread, or that of a transaction of the JDBC driver.
  *
  * <p>The driver exposes neither change sets nor pages, so the changes are statements. On the leader, an {@link
  * EvaluationTransaction} gives each handler a {@link Recorder}. On every member, the {@link WriteEngine} replays what was
@@ -128,7 +128,7 @@ public final class RecordedDatabase implements AutoCloseable {
     }
 
     /**
-     * Adds changes that another member has recorded to the running evaluation.
+     * Adds changes that a JDBC transaction has recorded to the running evaluation.
      *
      * @throws CommandRejectedException unless {@link #apply} is certain to accept them on this state
      */

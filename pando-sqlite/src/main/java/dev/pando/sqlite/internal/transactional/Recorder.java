@@ -22,9 +22,9 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
 /**
- * Runs the statements of one handler on the leader, and records its writes. Between calls, the database always equals
- * the state before the handler plus the recorded writes: a write that fails or is rolled back is removed from both the
- * database and the recording. Runs on the state machine thread.
+ * Runs the statements of one handler or JDBC transaction, and records its writes. Between calls, the database always
+ * equals the state before them plus the recorded writes: a write that fails or is rolled back is removed from both the
+ * database and the recording. Runs on the thread that uses the {@link RecordedDatabase}.
  */
 final class Recorder extends QueryBackend {
     /** The errors after which SQLite undoes a statement itself, unless the conflict resolution is {@code FAIL}. */

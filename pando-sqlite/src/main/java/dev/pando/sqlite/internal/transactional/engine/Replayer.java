@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats recorded writes in the open transaction, and compares their results with the leader's. Runs on the state
- * machine thread.
+ * Repeats recorded writes in the open transaction, and compares their results with the leader's. One thread uses it at a
+ * time.
  */
 public final class Replayer {
     private final WriteEngine engine;
