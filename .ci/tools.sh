@@ -59,6 +59,7 @@ has_tool() {
     chromium) has_command chromium chromium chromium-browser google-chrome ;;
     nginx) has_command nginx-light nginx /usr/sbin/nginx ;;
     go-dqlite) dpkg -s "${go_packages[@]}" >/dev/null 2>&1 || install_packages "${go_packages[@]}" ;;
+    gcc) gcc -E -include stdio.h - </dev/null >/dev/null 2>&1 || install_packages gcc libc6-dev ;;
     jdk25) has_jdk25 ;;
     kubernetes) has_kubernetes ;;
     history) [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == false ]] ;;
@@ -77,6 +78,7 @@ remedy() {
     chromium) echo "install Chromium or Chrome" ;;
     nginx) echo "install nginx" ;;
     go-dqlite) echo "install Debian's packages ${go_packages[*]}" ;;
+    gcc) echo "install gcc and the headers of the C library" ;;
     history) echo "use a git clone, and run 'git fetch --unshallow' if it is shallow" ;;
     jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;
     kubernetes) echo "install micromamba" ;;
