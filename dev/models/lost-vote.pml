@@ -12,6 +12,7 @@ mtype = {
     TERMS_ALWAYS_SUFFICE,   /* the rule for two voters applies to any number */
     AWAITS_ONLY_VOTERS,     /* the rule for two voters ignores learners */
     IGNORES_PEER_VOTERS,    /* the rule for two voters counts only the voters in the member's own log */
+    TRUSTS_LEARNER,         /* the mutant sole-voter-forgets-whom-it-elected */
 
     /* Goals, each of which must be reachable. */
     RESUMES_AFTER_COMMIT,
@@ -93,8 +94,10 @@ inline findRequiredServers() {
     for (k : 0 .. SERVERS - 1) {
         knownConfigIndex = MAX(knownConfigIndex, reply[k].configIndex)
     }
-    listConfigurations(victim, knownConfigIndex);
+    listConfigurations(victim, server[victim].configIndex);
     required = listedServers;
+    listConfigurations(victim, knownConfigIndex);
+    required = (SIZE(listedVoters) == 1 && VARIANT != TRUSTS_LEARNER -> required : listedServers);
     for (k : 0 .. SERVERS - 1) {
         required = required | (reply[k].configIndex == knownConfigIndex -> reply[k].servers : NONE)
     }

@@ -9,8 +9,8 @@
 
 mtype = { FOLLOWER, CANDIDATE, LEADER, REPAIRING };
 
-/* A weakened rule of elections, which lost-vote recovery depends on. */
-mtype = { VOTES_FOR_REMOVED };
+/* Weakened rules of the core, which lost-vote recovery depends on. */
+mtype = { VOTES_FOR_REMOVED, SENDS_UNRECORDED_TERM };
 
 typedef Entry {
     byte term;
@@ -155,6 +155,29 @@ inline propose(s) {
     append(s, server[s].term, latestNumber(s))
 }
 
+/* Commitment.advance: an entry of the leader's term commits once a quorum has it, with all earlier ones (§3.6.2). */
+inline advanceCommitIndex(s) {
+    for (i : server[s].commitIndex + 1 .. server[s].lastIndex) {
+        agreeing = ONLY(s);
+        for (k : 0 .. SERVERS - 1) {
+            agreeing = agreeing | (server[s].matchIndex[k] >= i -> ONLY(k) : 0)
+        }
+        if
+        :: termAt(s, i) == server[s].term && isQuorum(agreeing, latestConfig(s)) -> server[s].commitIndex = i
+        :: else
+        fi
+    }
+    printf("%c commits up to entry %d\n", NAME(s), server[s].commitIndex);
+    for (i : 1 .. server[s].commitIndex) {
+        stateMachineSafety = committedTerm[i] == 0 || committedTerm[i] == termAt(s, i);
+        assert(stateMachineSafety);
+        committedTerm[i] = termAt(s, i);
+        committedIn[i] = (committedIn[i] == 0 -> server[s].term : committedIn[i])
+    }
+    commitConfigurations(s, server[s].commitIndex);
+    checkLeaderCompleteness()
+}
+
 /*
  * Elections.decide and lead. The new leader appends a no-op unless its log has reached the bound. A sole voter does
  * not win with such a log, because the no-op is the only record of its election besides the vote.
@@ -172,6 +195,11 @@ inline lead(s) {
     checkLeaderCompleteness();
     if
     :: mayPropose(s) -> propose(s)
+    :: else
+    fi;
+    /* Replication.isElectionUnrecorded: a sole voter's election has no effect until its no-op is durable. */
+    if
+    :: votersOf(latestConfig(s)) == ONLY(s) && VARIANT != SENDS_UNRECORDED_TERM -> advanceCommitIndex(s)
     :: else
     fi
 }
@@ -208,29 +236,6 @@ inline replicate(l, s) {
     fi;
     nextIndex = MIN(server[l].configIndex, nextIndex);
     commitConfigurations(s, nextIndex)
-}
-
-/* Commitment.advance: an entry of the leader's term commits once a quorum has it, with all earlier ones (§3.6.2). */
-inline advanceCommitIndex(s) {
-    for (i : server[s].commitIndex + 1 .. server[s].lastIndex) {
-        agreeing = ONLY(s);
-        for (k : 0 .. SERVERS - 1) {
-            agreeing = agreeing | (server[s].matchIndex[k] >= i -> ONLY(k) : 0)
-        }
-        if
-        :: termAt(s, i) == server[s].term && isQuorum(agreeing, latestConfig(s)) -> server[s].commitIndex = i
-        :: else
-        fi
-    }
-    printf("%c commits up to entry %d\n", NAME(s), server[s].commitIndex);
-    for (i : 1 .. server[s].commitIndex) {
-        stateMachineSafety = committedTerm[i] == 0 || committedTerm[i] == termAt(s, i);
-        assert(stateMachineSafety);
-        committedTerm[i] = termAt(s, i);
-        committedIn[i] = (committedIn[i] == 0 -> server[s].term : committedIn[i])
-    }
-    commitConfigurations(s, server[s].commitIndex);
-    checkLeaderCompleteness()
 }
 
 /* The stored commit index lags. But it is written with each entry, so it covers all configurations but the latest. */

@@ -107,15 +107,20 @@ inline configuration(newVoters, oldVoters, learners) {
 #define RESTARTING B
 #define CONFIGURATIONS configuration(A | B, NONE, NONE); configuration(A, NONE, NONE)
 
+#elif defined(WITH_LEARNER)
+#define SERVERS 3
+#define MAX_TERM 3
+#define MAX_INDEX 3
+#define VICTIMS A
+#define CONFIGURATIONS configuration(A | B, NONE, C); configuration(A, NONE, C)
+
 #elif defined(ONE_VOTER)
-/* Unsafe: B wins a term, restarts without its no-op, loses its vote, and wins the same term again. */
 #define SERVERS 2
-#define MAX_TERM 2
-#define MAX_INDEX 2
+#define MAX_TERM 3
+#define MAX_INDEX 3
 #define CONFIGURATIONS configuration(B, NONE, A)
 
 #elif defined(THREE_TO_ONE)
-/* Unsafe: A votes for C, loses the vote, and does not poll C, because B reports that the removal of C is committed. */
 #define SERVERS 3
 #define MAX_TERM 2
 #define MAX_INDEX 3

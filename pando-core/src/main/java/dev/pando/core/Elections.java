@@ -54,7 +54,8 @@ final class Elections {
         if (state.role instanceof CandidateState && !state.ballot.isDurable()) {
             return; // no vote request is out yet: the disk is slow, and a new election would wait too
         }
-        boolean isAlone = state.role instanceof FollowerState && state.leader() == null && isOnlyVoter();
+        // A sole voter need not wait for the election timeout, since it cannot disrupt another member.
+        boolean isAlone = state.role instanceof FollowerState && state.leader() == null && state.isOnlyVoter();
         if (!state.timer.isExpired() && !isAlone) {
             return;
         }
@@ -79,12 +80,6 @@ final class Elections {
         boolean isVoter = state.isVoter()
                 || state.log.committedConfiguration().configuration().isVoter(state.self);
         return isVoter && !state.isToldOfRemoval;
-    }
-
-    /** A sole voter need not wait for the election timeout, since it cannot disrupt another member. */
-    private boolean isOnlyVoter() {
-        Configuration configuration = state.configuration();
-        return state.isVoter() && configuration.voters().size() == 1 && !configuration.isJoint();
     }
 
     /** Starts a pre-vote (§9.6), which changes neither term nor vote. */

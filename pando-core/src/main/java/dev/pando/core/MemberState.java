@@ -99,6 +99,11 @@ final class MemberState extends ByValue {
         return configuration().isVoter(self);
     }
 
+    boolean isOnlyVoter() {
+        Configuration configuration = configuration();
+        return configuration.voters().size() == 1 && isVoter() && !configuration.isJoint();
+    }
+
     @Nullable LeaderState leading() {
         return role instanceof LeaderState leader ? leader : null;
     }

@@ -212,8 +212,18 @@ final class Replication {
 
     private boolean hasEntriesToSend(Progress progress) {
         return progress.nextIndex <= log.lastIndex()
+                && !isElectionUnrecorded()
                 && !progress.needsSnapshot(log.baseIndex())
                 && progress.hasCapacity(state.options);
+    }
+
+    /**
+     * Returns whether this leader elected itself alone, and its log does not yet hold a durable entry of its term. If it
+     * crashed now and lost its vote, it could use the term again, so no entry of the term may leave it yet.
+     */
+    private boolean isElectionUnrecorded() {
+        LeaderState leader = state.leading();
+        return leader != null && log.commitIndex() < leader.firstIndex && state.isOnlyVoter();
     }
 
     /** Returns whether a request without entries is due: a heartbeat, an empty probe or a commit index update. */

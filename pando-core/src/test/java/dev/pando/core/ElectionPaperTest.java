@@ -19,6 +19,7 @@ import static dev.pando.core.Fixture.transferVote;
 import static dev.pando.core.Fixture.vote;
 import static dev.pando.core.Fixture.voted;
 import static dev.pando.core.Fixture.voters;
+import static dev.pando.core.Fixture.withLearner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -244,6 +245,22 @@ class ElectionPaperTest {
             member.persisted();
             member.assertReady(ready(0).persist(persist(null, 0, noop(2, 2))));
             assertThat(member.core.role()).isEqualTo(Role.LEADER);
+        }
+
+        /** If it crashed and lost its vote, nothing would keep it from using the term for other entries. */
+        @Test
+        void theOnlyVoterSendsNoEntriesUntilItsLogRecordsItsTerm() {
+            Member member = Member.withLog(A, withLearner(voters(A), B), 1);
+            member.tick(1);
+            member.drain();
+            member.persisted();
+            assertThat(member.drain().messages()).containsExactly(append(A, B, 2, 1, 1, 0));
+
+            member.receive(appended(B, A, 2, 1));
+            member.assertNoReady();
+
+            member.persisted();
+            assertThat(member.drain().messages()).containsExactly(append(A, B, 2, 1, 1, 2, noop(2, 2)));
         }
 
         @Test

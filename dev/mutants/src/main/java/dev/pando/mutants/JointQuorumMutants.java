@@ -54,7 +54,7 @@ final class JointQuorumMutants {
             Mutant.of(
                     "joint-single-new-voter-campaigns-at-once",
                     "The only voter of the new half campaigns without an election timeout.",
-                    CORE.edit("Elections", " && !configuration.isJoint();", ";")),
+                    CORE.edit("MemberState", " && !configuration.isJoint();", ";")),
             Mutant.of(
                     "joint-term-poll-counts-new-half",
                     "Lost-vote recovery takes a new half of two voters for a two-voter cluster.",

@@ -149,6 +149,11 @@ final class ReplicationMutants {
                                     && leader.followers.values().stream().allMatch(p -> p.hasCapacity(state.options));
                             """)),
             Mutant.of(
+                            "sole-voter-sends-before-its-term-is-recorded",
+                            "A sole voter sends entries of a term that it would forget with its vote.",
+                            CORE.edit("Replication", "&& !isElectionUnrecorded()", ""))
+                    .ruleTestsAlone("It needs a vote that is lost in a crash just after an election."),
+            Mutant.of(
                     "l7-window-is-never-given-back",
                     "Acknowledged requests still count as in flight, until the window is full.",
                     CORE.edit("Progress", "inflight.freeUpTo(index);", "")),

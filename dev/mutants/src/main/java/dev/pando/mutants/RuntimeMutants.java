@@ -28,6 +28,11 @@ final class RuntimeMutants {
                                     "reply.commitIndex() > 0"))
                     .ruleTestsAlone("It needs a candidate that holds the lost vote and cannot reach the leader."),
             Mutant.of(
+                            "sole-voter-forgets-whom-it-elected",
+                            "A sole voter that has lost its vote does not ask a removed server that it may have elected.",
+                            RAFT.edit("runtime/repair/SafeTermFinder", "localVoters() == 1 ?", "false ?"))
+                    .ruleTestsAlone("It needs a vote that is lost just after the removal of the other voters."),
+            Mutant.of(
                     "restored-vote-takes-no-term-from-the-poll",
                     "A lost vote is restored in the term of the last log entry, not in the term that the peers report.",
                     RAFT.edit("runtime/repair/StartupRepair", "repair.restoreVote(safeTerm,", "repair.restoreVote(0,")),

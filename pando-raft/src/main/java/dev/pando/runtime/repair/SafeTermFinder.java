@@ -124,12 +124,14 @@ final class SafeTermFinder {
 
     /**
      * Returns the servers of the latest configuration that any member knows to be committed and of all later ones, plus
-     * any further servers that their replies name.
+     * any further servers that their replies name. A sole voter adds all servers of its own log: it alone may have
+     * elected a removed server, before it could know that the removal was committed.
      */
     private Map<MemberId, Server> servers() {
         long committed = configurationIndex();
         Deque<Server> found = new ArrayDeque<>();
-        latestLocal().forEach(at -> found.addAll(at.configuration().servers()));
+        Stream<ConfigurationAt> local = localVoters() == 1 ? localConfigurations.stream() : latestLocal();
+        local.forEach(at -> found.addAll(at.configuration().servers()));
         for (Packet.TermReply reply : replies.values()) {
             if (reply.configurationIndex() == committed) {
                 found.addAll(reply.servers());

@@ -113,6 +113,21 @@ final class SafeTermFinderTest {
         assertThat(finder.isComplete()).isTrue();
     }
 
+    /** The lost vote alone could have elected the removed server, in a term that the learner has not seen. */
+    @Test
+    void soleVoterAwaitsARemovedServerThatItsOwnLogDoesNotShowAsRemoved() {
+        ConfigurationAt pair = new ConfigurationAt(3, Configuration.of(SELF, B).withLearner(C));
+        ConfigurationAt alone = new ConfigurationAt(8, Configuration.of(SELF).withLearner(C));
+        SafeTermFinder finder = finder(pair, alone);
+        replies(finder, C, 4, 8, 1, SELF, C);
+        assertThat(finder.awaited()).containsExactly(B);
+        assertThat(finder.isComplete()).isFalse();
+
+        replies(finder, B, 6, 3, 2, SELF, B, C);
+        assertThat(finder.isComplete()).isTrue();
+        assertThat(finder.term()).isEqualTo(6);
+    }
+
     /** If this member's log has the latest configuration, its peer cannot make progress without it. */
     @Test
     void serverKnownOnlyFromTheLocalLogIsAwaited() {
