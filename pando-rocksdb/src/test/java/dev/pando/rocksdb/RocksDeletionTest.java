@@ -130,8 +130,8 @@ final class RocksDeletionTest {
     }
 
     /**
-     * Each workload adds keys and removes them again, which leaves ever more tombstones. The test counts the steps of
-     * RocksDB's iterators in each period. Without {@link Gaps}, late periods would take many times the steps of early
+     * Each workload adds keys and removes them again, which leaves ever more tombstones. The test counts RocksDB's
+     * lookups and iterator steps in each period. Without {@link Gaps}, late periods would take many times the steps of early
      * ones.
      */
     @Tag("slow")
@@ -151,6 +151,8 @@ final class RocksDeletionTest {
                 int period = round / roundsPerPeriod;
                 steps[period] += counters.getPerfContext().getNextOnMemtableCount();
                 steps[period] += counters.getPerfContext().getPrevOnMemtableCount();
+                steps[period] += counters.getPerfContext().getSeekOnMemtableCount();
+                steps[period] += counters.getPerfContext().getFromMemtableCount();
             }
 
             // Range deletions cause flushes, so their steps rise and fall. For them, the best late period counts.

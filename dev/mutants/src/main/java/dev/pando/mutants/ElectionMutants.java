@@ -81,12 +81,12 @@ final class ElectionMutants {
                                         if (!voter.equals(state.self)
                                                 && state.log.committedConfiguration().configuration().isVoter(voter)) {
                                     """),
-                            CORE.edit("Elections", """
-                                    Configuration configuration = state.configuration();
-                                    return state.isVoter()
+                            CORE.edit("MemberState", """
+                                    Configuration configuration = configuration();
+                                    return configuration.voters().size() == 1 && isVoter()
                                     """, """
-                                    Configuration configuration = state.log.committedConfiguration().configuration();
-                                    return configuration.isVoter(state.self)
+                                    Configuration configuration = log.committedConfiguration().configuration();
+                                    return configuration.voters().size() == 1 && configuration.isVoter(self)
                                     """))
                     .alsoOf("S5"),
             Mutant.of(

@@ -4,7 +4,6 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.files.ChecksummedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ public record CleanStop(String cluster, long snapshotIndex, long index, long ter
     private static final long MAX_CHECKSUMMED_BYTES = 64 << 20;
 
     public static boolean existsIn(Path directory) {
-        return Files.exists(directory.resolve(FILE_NAME));
+        return LocalFiles.exists(directory.resolve(FILE_NAME));
     }
 
     /** Makes the files of a closed store durable, and then adds this record. The directory has no subdirectories. */

@@ -53,6 +53,10 @@ public final class LocalFiles {
         return temporary();
     }
 
+    static boolean exists(Path path) {
+        return Files.exists(path);
+    }
+
     /** Returns whether a directory exists both on the real file system and on a member's disk. */
     public static boolean existsOn(Disk disk, Path directory) throws IOException {
         return Files.isDirectory(directory) && disk.exists(directory);

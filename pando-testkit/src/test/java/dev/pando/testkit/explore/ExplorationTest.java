@@ -27,12 +27,12 @@ final class ExplorationTest {
                     case REPETITION -> 7_000;
                     case PRE_VOTES -> 80_000;
                     case ANY_ORDER -> 350_000;
-                    case ONE_TO_TWO_TO_ONE -> 400_000;
-                    case ONE_TO_ONE -> 550_000;
+                    case ONE_TO_TWO_TO_ONE -> 220_000;
+                    case ONE_TO_ONE -> 330_000;
                     case COMPACTION -> 500_000;
                     case SWAP -> 750_000;
                     case THREE_TO_ONE_AT_ONCE -> 900_000;
-                    case JOINING_BY_SNAPSHOT -> 850_000;
+                    case JOINING_BY_SNAPSHOT -> 750_000;
                     case SLOW_DISKS -> 1_000_000;
                     case ELECTIONS -> 1_300_000;
                     case TWO_TO_THREE -> 1_500_000;

@@ -27,7 +27,8 @@ import org.springframework.context.annotation.Bean;
 final class HttpOnBootTest {
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    @EnableAutoConfiguration
+    /** The project for Spring Boot 4 has a connection pool on its class path, for which Spring Boot would demand a URL. */
+    @EnableAutoConfiguration(excludeName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
     static class Application {
         private final ServedMap settings = new ServedMap("settings");
 
