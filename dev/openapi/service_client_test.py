@@ -55,7 +55,7 @@ class ShopTest(unittest.TestCase):
         self.assertEqual(repeated, order)
         self.assertEqual(self.shop.shop_find_order(models.ShopFindOrder(id=1)), order)
         self.assertEqual(self.shop.shop_find_stock(models.ShopFindStock(item="tea"), consistency="lease").available, 3)
-        self.assertEqual([email.to for email in self.shop.shop_unsent({})], ["ann"])
+        self.assertEqual(self.shop.shop_list_orders(models.ShopListOrders(customer="ann")).items, [order])
 
     def test_declared_error_has_its_name_and_fields(self):
         self.restock("jam", 3)

@@ -133,6 +133,8 @@ final class HostMemoryTest {
                     .toList()
                     .forEach(CompletableFuture::join);
         }
+        // A replica may still hold its last batch, or owe an eviction. It has finished both before its next result.
+        machines.forEach(machine -> machine.submit(1L));
 
         assertThat(usedHeapBytes() - before)
                 .isLessThan(groups * HeapLimit.REPLICA_BYTES
