@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import dev.pando.QuotaExceededException;
 import java.time.Instant;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import dev.pando.CommandRejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
