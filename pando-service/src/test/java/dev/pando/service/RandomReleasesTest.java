@@ -228,7 +228,9 @@ final class RandomReleasesTest {
     }
 
     private static String canonical(Object value) {
-        String text = String.valueOf(value);
+        // A float holds Integer.MIN_VALUE exactly, but prints it with rounded digits.
+        boolean isWholeFloat = value instanceof Float number && number == (float) number.longValue();
+        String text = String.valueOf(isWholeFloat ? (Object) ((Float) value).longValue() : value);
         boolean isNumber = text.matches("-?(0|[1-9]\\d*)(\\.\\d+)?(E[-+]?\\d+)?");
         return isNumber ? new BigDecimal(text).stripTrailingZeros().toString() : text;
     }
