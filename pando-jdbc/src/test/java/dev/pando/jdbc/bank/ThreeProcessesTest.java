@@ -10,6 +10,7 @@ import dev.pando.testsupport.Sweep;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -93,7 +94,8 @@ final class ThreeProcessesTest {
         try (ServerSocket peer = new ServerSocket()) {
             peer.setReuseAddress(true);
             peer.bind(new InetSocketAddress(
-                    "127.0.0.1", Integer.parseInt(peers.get(1).split(":", 2)[1])));
+                    InetAddress.getLoopbackAddress(),
+                    Integer.parseInt(peers.get(1).split(":", 2)[1])));
             instances.add(new Instance(0, FIRST_RELEASE));
             peer.accept().close();
         }

@@ -48,7 +48,8 @@ public record LostParts(Set<String> retypedPaths) {
         if (stored.isContainerNode()) {
             return rewritten.size() < stored.size();
         }
-        return stored.isNumber() && rewritten.isNumber()
+        boolean areNumbers = stored.isNumber() && rewritten.isNumber();
+        return areNumbers
                 ? stored.decimalValue().compareTo(rewritten.decimalValue()) != 0
                 : !stored.asText().equals(rewritten.asText());
     }

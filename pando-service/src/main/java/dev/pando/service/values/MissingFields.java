@@ -56,7 +56,7 @@ final class MissingFields extends BeanDeserializerModifier {
     static final class Unset implements AutoCloseable {
         private static final ThreadLocal<Unset> CURRENT = new ThreadLocal<>();
 
-        private final Map<Object, Map<String, Pending>> byObject = new IdentityHashMap<>();
+        private final IdentityHashMap<Object, Map<String, Pending>> byObject = new IdentityHashMap<>();
 
         private record Pending(Object object, Property field, String path) {
             /** A setter of another property may have set the field. */

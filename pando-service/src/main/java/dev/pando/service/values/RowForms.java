@@ -108,6 +108,7 @@ final class RowForms extends SimpleModule {
     }
 
     /** Names the class only as text, so that a service runs without the module {@code java.sql}. */
+    @SuppressWarnings({"JavaUtilDate", "JavaInstantGetSecondsGetNano"}) // only the fraction of a second matters
     private static boolean hasNanos(Date date) {
         return date.getClass().getName().equals("java.sql.Timestamp")
                 && date.toInstant().getNano() % 1_000_000 != 0;

@@ -296,6 +296,7 @@ final class ValueComparison {
         return (comparator == null ? Comparator.<String>naturalOrder() : comparator).getClass();
     }
 
+    @SuppressWarnings("JavaUtilDate") // an application's values may hold dates
     private static boolean isSameLeaf(Object value, Object copy) {
         if (value instanceof Calendar one && copy instanceof Calendar other) {
             long timeMs = one.getTimeInMillis();

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores values that JSON holds only with help, or not at all. */
+@SuppressWarnings("JavaUtilDate") // an application's values may hold dates
 final class ExactValuesTest {
     record Seats(BitSet sold) {}
 

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteUpdateListener.Type;
+import org.sqlite.SQLiteUpdateListener;
 import org.sqlite.core.Codes;
 
 /**
@@ -88,12 +88,13 @@ final class ForeignKeyCheck {
             if (namesParent && isLegacyRename(sql)) {
                 throw difference(sql, "renames the parent of " + key.child() + " with legacy_alter_table");
             }
-            Set<Type> ofParent = changesTo(key.parent());
+            Set<SQLiteUpdateListener.Type> ofParent = changesTo(key.parent());
             boolean isDropped =
                     namesParent && sql.hasVerb("DROP") && !key.child().equalsIgnoreCase(key.parent());
             boolean isReplaced = !ofParent.isEmpty() && key.isReplacedBy(tokens);
-            boolean losesRows = isDropped || isReplaced || (sql.isDml() && ofParent.contains(Type.DELETE));
-            boolean isReassigned = ofParent.contains(Type.UPDATE) && key.isReassignedBy(tokens);
+            boolean losesRows =
+                    isDropped || isReplaced || (sql.isDml() && ofParent.contains(SQLiteUpdateListener.Type.DELETE));
+            boolean isReassigned = ofParent.contains(SQLiteUpdateListener.Type.UPDATE) && key.isReassignedBy(tokens);
             boolean mayAct = (key.actsOnDelete() && losesRows) || (key.actsOnUpdate() && isReassigned);
             if (engine.hasForeignKeys()) {
                 requireNoAction(sql, key, mayAct && totalRows > directRows);
@@ -115,7 +116,8 @@ final class ForeignKeyCheck {
     private boolean hidesAction(ForeignKey key) {
         return engine.changed.tables().stream()
                 .filter(table -> table.name.equalsIgnoreCase(key.parent()))
-                .filter(table -> table.changes.contains(Type.INSERT) || table.changes.contains(Type.UPDATE))
+                .filter(table -> table.changes.contains(SQLiteUpdateListener.Type.INSERT)
+                        || table.changes.contains(SQLiteUpdateListener.Type.UPDATE))
                 .anyMatch(table -> key.hasChildOf(table.rowIds, engine.link));
     }
 
@@ -127,13 +129,15 @@ final class ForeignKeyCheck {
     }
 
     private void requireNoAction(ParsedSql sql, ForeignKey key, boolean mayHaveActed) {
-        Set<Type> ofChild = changesTo(key.child());
-        if (mayHaveActed && (ofChild.contains(Type.DELETE) || ofChild.contains(Type.UPDATE))) {
+        Set<SQLiteUpdateListener.Type> ofChild = changesTo(key.child());
+        if (mayHaveActed
+                && (ofChild.contains(SQLiteUpdateListener.Type.DELETE)
+                        || ofChild.contains(SQLiteUpdateListener.Type.UPDATE))) {
             throw difference(sql, "cascades to " + key.child());
         }
     }
 
-    private Set<Type> changesTo(String name) {
+    private Set<SQLiteUpdateListener.Type> changesTo(String name) {
         return engine.changed.tables().stream()
                 .filter(table -> table.name.equalsIgnoreCase(name))
                 .map(table -> table.changes)

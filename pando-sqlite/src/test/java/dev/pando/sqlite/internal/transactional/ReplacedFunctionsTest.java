@@ -126,7 +126,7 @@ final class ReplacedFunctionsTest extends RecordedFixture {
     void mathematicalFunctionsDifferFromSqlitesOnlyInTheLastDigits(String call) throws Exception {
         for (String x :
                 "0 1 -1 0.3 0.9999999 1.0000001 -0.7 8 1e-20 1e-320 1000 1e20 -1e300 1.7e308 9e999 '0.5' 'a' x'31' NULL"
-                        .split(" ")) {
+                        .split(" ", -1)) {
             String sql = "SELECT " + call.replace("X", x);
             EffectStore.Lookup<Connection, Object> lookup = db -> Objects.requireNonNullElse(
                     db.createStatement().executeQuery(sql).getObject(1), "null");

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteUpdateListener;
-import org.sqlite.SQLiteUpdateListener.Type;
 
 /**
  * Collects which rows the running statement changes, also through triggers and cascades. Nothing here depends on the
@@ -50,7 +49,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
     /** What a statement has done to one table. */
     public static final class Table {
         public final String name;
-        public final Set<Type> changes = EnumSet.noneOf(Type.class);
+        public final Set<SQLiteUpdateListener.Type> changes = EnumSet.noneOf(SQLiteUpdateListener.Type.class);
 
         /** The ids of the inserted and updated rows. */
         public final LongSummaryStatistics rowIds = new LongSummaryStatistics();
@@ -96,12 +95,12 @@ public final class ChangedRows implements SQLiteUpdateListener {
     }
 
     @Override
-    public void onUpdate(Type change, String database, String name, long rowId) {
+    public void onUpdate(SQLiteUpdateListener.Type change, String database, String name, long rowId) {
         if (schema == null) {
             return;
         }
         Table table = note(change, name, schema);
-        if (change != Type.DELETE) {
+        if (change != SQLiteUpdateListener.Type.DELETE) {
             table.rowIds.accept(rowId);
         }
         if (table.isChecked && database.equals("main")) {
@@ -110,7 +109,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
     }
 
     /** Like {@link #onUpdate}, for a table without row ids. */
-    void onKey(Type change, String name, List<@Nullable Object> key) {
+    void onKey(SQLiteUpdateListener.Type change, String name, List<@Nullable Object> key) {
         Table table = note(change, name, Objects.requireNonNull(schema));
         long hash = table.hash;
         for (Object value : key) {
@@ -132,7 +131,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
         }
     }
 
-    private Table note(Type change, String name, SchemaFacts facts) {
+    private Table note(SQLiteUpdateListener.Type change, String name, SchemaFacts facts) {
         Table table = tables.get(name);
         if (table == null) {
             table = new Table(name, facts);

@@ -203,14 +203,17 @@ final class CommonDates {
         LocalDate date = dateOf(timeMs);
         int secondOfDay = (int) (Math.floorMod(timeMs, DAY_MS) / 1_000);
         StringBuilder text = new StringBuilder(24);
-        for (int i = 0; i < pattern.length(); i++) {
-            char character = pattern.charAt(i);
+        int next = 0;
+        while (next < pattern.length()) {
+            char character = pattern.charAt(next);
+            next++;
             if (character != '%' && character >= ' ' && character <= '~') {
                 text.append(character);
                 continue;
             }
-            i++;
-            switch (character == '%' && i < pattern.length() ? pattern.charAt(i) : '?') {
+            char substitution = character == '%' && next < pattern.length() ? pattern.charAt(next) : '?';
+            next++;
+            switch (substitution) {
                 case 'Y' -> text.append(date.getYear());
                 case 'm' -> appendTwoDigits(text, date.getMonthValue());
                 case 'd' -> appendTwoDigits(text, date.getDayOfMonth());

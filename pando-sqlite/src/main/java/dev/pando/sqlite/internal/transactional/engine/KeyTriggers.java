@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteUpdateListener.Type;
+import org.sqlite.SQLiteUpdateListener;
 
 /**
  * Reports the changed rows of tables {@code WITHOUT ROWID}, which SQLite's update hook misses. Each such table gets
@@ -50,7 +50,8 @@ final class KeyTriggers {
             protected void xFunc() throws SQLException {
                 if (changed.isTracking()) {
                     List<@Nullable Object> arguments = exactArguments();
-                    Type change = Type.valueOf(String.valueOf(arguments.get(0)));
+                    SQLiteUpdateListener.Type change =
+                            SQLiteUpdateListener.Type.valueOf(String.valueOf(arguments.get(0)));
                     changed.onKey(change, String.valueOf(arguments.get(1)), arguments.subList(2, arguments.size()));
                 }
             }
@@ -123,9 +124,9 @@ final class KeyTriggers {
         if (key.isEmpty() || key.size() > MAX_KEY_COLUMNS) {
             return;
         }
-        for (Type change : Type.values()) {
+        for (SQLiteUpdateListener.Type change : SQLiteUpdateListener.Type.values()) {
             String name = PREFIX + change + " " + table;
-            String row = change == Type.DELETE ? ", old." : ", new.";
+            String row = change == SQLiteUpdateListener.Type.DELETE ? ", old." : ", new.";
             String arguments = "'" + change + "', '" + table.replace("'", "''") + "'" + row + String.join(row, key);
             String definition = "CREATE TEMP TRIGGER %s AFTER %s ON main.%s BEGIN SELECT %s(%s); END";
             byName.put(
