@@ -11,7 +11,7 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** The result of {@link Sqlite#dataSource}. It has no state, so any thread and any service may use it. */
+/** The result of {@code Sqlite.dataSource}. It has no state, so any thread and any service may use it. */
 public final class HandlerDataSource implements DataSource {
     /** Spring finds a thread's transaction by its data source, so all callers get the same one. */
     public static final DataSource INSTANCE = new HandlerDataSource();
