@@ -76,6 +76,7 @@ nav:
       - reference/tables.md
       - reference/sql.md
       - reference/migrations.md
+      - reference/jdbc.md
       - reference/recipes.md
       - reference/spring-boot.md
       - reference/storage-format.md

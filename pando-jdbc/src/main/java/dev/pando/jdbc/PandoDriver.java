@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JDBC driver for URLs such as {@code jdbc:pando:./data}. The first connection starts a member in that directory,
  * and later ones share it. The database is SQLite, and its transactions are serializable across all members.
- * {@code docs/guide/jdbc.md} has the options and the limits. Thread-safe.
+ * {@code docs/guide/jdbc.md} has the limits, and {@code docs/reference/jdbc.md} the options. Thread-safe.
  *
  * @apiNote Application API.
  * @since 0.7
