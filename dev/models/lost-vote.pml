@@ -40,7 +40,7 @@ Reply reply[SERVERS];
 byte firstNewIndex[MAX_TERM + 1];   /* leaderLastIndexes plus one; 0 if the term's leader has not replied */
 byte commitTerm;
 
-hidden byte listedServers, listedVoters, knownConfigIndex, required, pass, isPair, haveAllReplied, safeTerm;
+hidden byte listedServers, listedVoters, knownConfigIndex, required, formerVoters, pass, isPair, haveAllReplied, safeTerm;
 
 #define hasReplied(s) (reply[s].term > 0)
 
@@ -88,16 +88,20 @@ inline poll(s) {
     fi
 }
 
-/* SafeTermFinder.configurationIndex, latestLocal and servers. Sets required, and listedVoters to the local voters. */
+/*
+ * SafeTermFinder.configurationIndex, latestLocal, servers and formerVoters. Sets required, formerVoters, and listedVoters
+ * to the local voters.
+ */
 inline findRequiredServers() {
     knownConfigIndex = server[victim].configIndex;
     for (k : 0 .. SERVERS - 1) {
         knownConfigIndex = MAX(knownConfigIndex, reply[k].configIndex)
     }
     listConfigurations(victim, server[victim].configIndex);
-    required = listedServers;
+    formerVoters = listedVoters;
     listConfigurations(victim, knownConfigIndex);
-    required = (SIZE(listedVoters) == 1 && VARIANT != TRUSTS_LEARNER -> required : listedServers);
+    formerVoters = (SIZE(listedVoters) == 1 && VARIANT != TRUSTS_LEARNER -> formerVoters : NONE);
+    required = listedServers;
     for (k : 0 .. SERVERS - 1) {
         required = required | (reply[k].configIndex == knownConfigIndex -> reply[k].servers : NONE)
     }
@@ -117,8 +121,11 @@ inline checkPair() {
     for (k : 0 .. SERVERS - 1) {
         if
         :: HAS(required, k) && k != victim ->
-            isPair = isPair && (reply[k].voterCount <= PAIR || VARIANT == IGNORES_PEER_VOTERS);
-            haveAllReplied = haveAllReplied && hasReplied(k)
+            isPair = isPair && (reply[k].voterCount <= PAIR || VARIANT == IGNORES_PEER_VOTERS)
+        :: else
+        fi;
+        if
+        :: HAS((required | formerVoters), k) && k != victim -> haveAllReplied = haveAllReplied && hasReplied(k)
         :: else
         fi
     }

@@ -60,6 +60,6 @@ final class JointQuorumMutants {
                     "Lost-vote recovery takes a new half of two voters for a two-voter cluster.",
                     RAFT.edit(
                             "runtime/repair/SafeTermFinder",
-                            "filter(at.configuration()::isVoter)",
-                            "filter(at.configuration().settled()::isVoter)")));
+                            "at.configuration().isVoter(server.id())",
+                            "at.configuration().settled().isVoter(server.id())")));
 }

@@ -39,7 +39,6 @@ final class MemberMonitor {
     /** A member's cache cannot hold a whole window of results above this size, so a failover may lose them. */
     private static final int LARGE_RESULT_BYTES = 1 << 10;
 
-    /** The state in which a member lists itself while its state machines make no progress. */
     /** A shorter turn at a snapshot is not worth a move to another member. */
     private static final long LONG_SNAPSHOT_MS = 250;
 

@@ -71,16 +71,12 @@ final class SafeTermFinder {
                 && servers.keySet().stream()
                         .map(replies::get)
                         .allMatch(reply -> reply == null || reply.voters() <= PAIR);
-        return isPair && !servers.isEmpty() && awaited(servers).isEmpty();
+        return isPair && !servers.isEmpty() && awaited().isEmpty();
     }
 
     /** Counts the voters according to this member's own log. */
     private long localVoters() {
-        return latestLocal()
-                .flatMap(at ->
-                        at.configuration().servers().stream().map(Server::id).filter(at.configuration()::isVoter))
-                .distinct()
-                .count();
+        return voters(latestLocal()).map(Server::id).distinct().count();
     }
 
     /** Returns the configurations in this member's log that may still be in effect. */
@@ -99,8 +95,30 @@ final class SafeTermFinder {
                         .orElse(0);
     }
 
+    /** Returns the servers whose term is still needed. */
     List<Server> awaited() {
-        return awaited(servers());
+        Map<MemberId, Server> required = servers();
+        formerVoters().forEach(server -> required.putIfAbsent(server.id(), server));
+        return required.values().stream()
+                .filter(server -> !server.id().equals(self) && !replies.containsKey(server.id()))
+                .toList();
+    }
+
+    /**
+     * Returns all voters in the log of a sole voter. Its vote alone may have elected a removed voter, before it could
+     * know that the removal was committed.
+     */
+    private Stream<Server> formerVoters() {
+        return localVoters() == 1 ? voters(localConfigurations.stream()) : Stream.empty();
+    }
+
+    private static Stream<Server> voters(Stream<ConfigurationAt> configurations) {
+        return configurations.flatMap(
+                at -> at.configuration().servers().stream().filter(server -> isVoter(at, server)));
+    }
+
+    private static boolean isVoter(ConfigurationAt at, Server server) {
+        return at.configuration().isVoter(server.id());
     }
 
     /**
@@ -116,22 +134,14 @@ final class SafeTermFinder {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private List<Server> awaited(Map<MemberId, Server> servers) {
-        return servers.values().stream()
-                .filter(server -> !server.id().equals(self) && !replies.containsKey(server.id()))
-                .toList();
-    }
-
     /**
      * Returns the servers of the latest configuration that any member knows to be committed and of all later ones, plus
-     * any further servers that their replies name. A sole voter adds all servers of its own log: it alone may have
-     * elected a removed server, before it could know that the removal was committed.
+     * any further servers that their replies name.
      */
     private Map<MemberId, Server> servers() {
         long committed = configurationIndex();
         Deque<Server> found = new ArrayDeque<>();
-        Stream<ConfigurationAt> local = localVoters() == 1 ? localConfigurations.stream() : latestLocal();
-        local.forEach(at -> found.addAll(at.configuration().servers()));
+        latestLocal().forEach(at -> found.addAll(at.configuration().servers()));
         for (Packet.TermReply reply : replies.values()) {
             if (reply.configurationIndex() == committed) {
                 found.addAll(reply.servers());

@@ -128,6 +128,32 @@ final class SafeTermFinderTest {
         assertThat(finder.term()).isEqualTo(6);
     }
 
+    @Test
+    void soleVoterDoesNotAwaitARemovedLearner() {
+        Configuration remaining = Configuration.of(SELF).withLearner(C);
+        SafeTermFinder finder =
+                finder(new ConfigurationAt(3, remaining.withLearner(B)), new ConfigurationAt(8, remaining));
+        replies(finder, C, 4, 8, 1, SELF, C);
+        assertThat(finder.awaited()).isEmpty();
+        assertThat(finder.isComplete()).isTrue();
+    }
+
+    @Test
+    void soleVoterNeedsOnlyTheTermsOfRemovedVotersThatStillCountThreeVoters() {
+        ConfigurationAt three =
+                new ConfigurationAt(3, Configuration.of(SELF, B, C).withLearner(D));
+        ConfigurationAt alone = new ConfigurationAt(8, Configuration.of(SELF).withLearner(D));
+        SafeTermFinder finder = finder(three, alone);
+        replies(finder, D, 4, 8, 1, SELF, D);
+        replies(finder, B, 6, 3, 3, SELF, B, C, D);
+        assertThat(finder.awaited()).containsExactly(C);
+        assertThat(finder.isComplete()).isFalse();
+
+        replies(finder, C, 5, 3, 3, SELF, B, C, D);
+        assertThat(finder.isComplete()).isTrue();
+        assertThat(finder.term()).isEqualTo(6);
+    }
+
     /** If this member's log has the latest configuration, its peer cannot make progress without it. */
     @Test
     void serverKnownOnlyFromTheLocalLogIsAwaited() {
