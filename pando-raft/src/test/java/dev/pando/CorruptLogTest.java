@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.offline.OfflineBackup;
+import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -250,9 +253,66 @@ final class CorruptLogTest {
                     .hasMessageContaining(
                             "These members did not respond within " + TestOptions.BEYOND_A_STALL.toMillis() + " ms: "
                                     + ids.get(0).brief() + " at " + addresses.get(0) + ". Start this member again")
+                    .hasMessageContaining("run `pando recover`")
                     .message()
                     .doesNotContain(second.self().id().brief());
         }
+    }
+
+    @Test
+    void memberWithALostVoteBecomesANewClusterWithAllEntries() throws IOException {
+        eraseVote(0);
+        try (Recovery recovery = options(0).recovery()) {
+            recovery.giveUpOldCluster();
+            recovery.run();
+        }
+        try (Member recovered = resume(0)) {
+            recovered.log().append("afterwards".getBytes(UTF_8));
+            lines.add("afterwards");
+            assertThat(GrowingTest.read(recovered, ENTRIES + 1)).isEqualTo(lines);
+        }
+    }
+
+    @Test
+    void recoveryAdvancesTheIndexOfAMemberWithALostVote() throws IOException {
+        String address = ports.address();
+        options(9).start(address).close(); // has no raw entries, after which a log cannot have a gap
+        eraseVote(9);
+        try (Recovery recovery = options(9).recovery()) {
+            recovery.advanceIndexBy(1_000);
+            recovery.run();
+        }
+        try (Member recovered = options(9).resume(address)) {
+            long index = recovered.log().append("afterwards".getBytes(UTF_8)).index();
+            assertThat(index).isGreaterThan(1_000);
+        }
+    }
+
+    @Test
+    void memberWithALostVoteIsExportedAndStaysUnchanged() throws IOException {
+        Path data = dir.resolve("member0");
+        Path vote = data.resolve("groups/0000000000000000/vote");
+        Files.delete(vote);
+        Path backup = dir.resolve("backup");
+        try (OfflineDirectory directory = OfflineDirectory.open(data);
+                OutputStream out = Files.newOutputStream(backup)) {
+            OfflineBackup.write(directory, out);
+        }
+        options(0).recovery().close();
+        assertThat(vote).doesNotExist();
+        try (Member restored = options(9).restore(ports.address(), backup)) {
+            assertThat(GrowingTest.read(restored, ENTRIES)).isEqualTo(lines);
+        }
+    }
+
+    @Test
+    void recoveryRejectsALostVoteBesideACorruptLog() throws IOException {
+        eraseVote(0);
+        corrupt(0, lines.get(20));
+        assertThatThrownBy(() -> options(0).recovery())
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("are lost, and the log is corrupt from entry")
+                .hasMessageContaining("Use another member's data");
     }
 
     @Test
@@ -289,6 +349,7 @@ final class CorruptLogTest {
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining(".log is corrupt at offset")
                 .hasMessageContaining("The repair from other members made no progress")
-                .hasMessageContaining("Start this member again when more members are running");
+                .hasMessageContaining("Start this member again when more members are running")
+                .hasMessageContaining("run `pando recover`");
     }
 }

@@ -225,9 +225,15 @@ final class MembershipMutants {
                     "Recovery writes the single-member configuration before the new cluster id.",
                     RAFT.edit("runtime/offline/LocalRecovery", """
                             directory.save(recoveredIdentity(cluster, lostAddresses));
+                            if (store == null) {
+                                store = SurvivorLog.open(directory); // only the new cluster may have a recreated vote
+                            }
                             advance.writeTo(store);
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             """, """
+                            if (store == null) {
+                                store = SurvivorLog.open(directory);
+                            }
                             advance.writeTo(store);
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             directory.save(recoveredIdentity(cluster, lostAddresses));

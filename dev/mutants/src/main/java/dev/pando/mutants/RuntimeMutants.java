@@ -28,6 +28,13 @@ final class RuntimeMutants {
                                     "reply.commitIndex() > 0"))
                     .ruleTestsAlone("It needs a candidate that holds the lost vote and cannot reach the leader."),
             Mutant.of(
+                    "recovery-recreates-a-vote-in-the-old-cluster",
+                    "Recovery recreates a lost vote before it changes the cluster id.",
+                    RAFT.edit(
+                            "runtime/offline/LocalRecovery",
+                            "SurvivorLog.openUnlessVoteIsLost(directory)",
+                            "SurvivorLog.open(directory)")),
+            Mutant.of(
                             "sole-voter-forgets-whom-it-elected",
                             "A sole voter that has lost its vote does not ask a removed server that it may have elected.",
                             RAFT.edit("runtime/repair/SafeTermFinder", "localVoters() == 1 ?", "false ?"))

@@ -12,6 +12,9 @@ import dev.pando.storage.UnknownFormatException;
 public final class LaunchFailures {
     private static final int ABANDON_ELECTION_TIMEOUTS = 6;
 
+    private static final String LAST_RESORT = " If the other members are permanently gone or need a repair too, so that"
+            + " no leader can be elected, run `pando recover` on the member with the most data.";
+
     private LaunchFailures() {}
 
     /** Bounds the cleanup after a failed join, which cannot finish without a quorum. */
@@ -36,7 +39,7 @@ public final class LaunchFailures {
                 ? corrupt.damage()
                 : corruption.getMessage();
         return new InvalidDataException(
-                what + repairTimeoutMessage(repair, timeoutMs),
+                what + repairTimeoutMessage(repair, timeoutMs) + LAST_RESORT,
                 new FailureCause(FailureCause.Kind.REPAIR_TIMEOUT, "The repair timed out."));
     }
 

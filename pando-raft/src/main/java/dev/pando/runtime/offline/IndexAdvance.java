@@ -4,7 +4,6 @@ import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.runtime.context.MachineRegistry;
-import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.runtime.statemachine.offline.BackupReplay;
 import dev.pando.runtime.statemachine.offline.ReplaySource;
@@ -62,7 +61,7 @@ final class IndexAdvance implements AutoCloseable {
             throw new InvalidDataException(path + " was not recovered. " + outdated);
         }
         overlay = survivor.openOverlay();
-        LogStore store = overlay.openGroup(NodeConfig.GROUP);
+        LogStore store = SurvivorLog.open(overlay);
         ReplaySource source = new ReplaySource(
                 ReplaySource.Purpose.RECOVERY, path.toString(), level, machines, () -> new StoredContentReader(store));
         lastIndex = store.lastIndex() + indexes;

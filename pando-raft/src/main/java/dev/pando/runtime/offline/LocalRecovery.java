@@ -158,7 +158,7 @@ public final class LocalRecovery implements Recovery {
         opened.checkState(identity);
         directory.checkInPlace();
         try (DataDirectory overlay = opened.openOverlay()) {
-            LogStore preview = overlay.openGroup(NodeConfig.GROUP);
+            LogStore preview = SurvivorLog.open(overlay);
             opened.checkLog(identity, preview);
             return new LocalRecovery(random, opened, onDisk, identity, preview);
         }
@@ -375,10 +375,13 @@ public final class LocalRecovery implements Recovery {
                 : directory.copyAside(COPY_SUFFIX, /* copiesUnfinished= */ false);
         directory.checkInPlace();
         if (store == null) {
-            store = directory.openGroup(NodeConfig.GROUP);
+            store = SurvivorLog.openUnlessVoteIsLost(directory);
         }
         ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
         directory.save(recoveredIdentity(cluster, lostAddresses));
+        if (store == null) {
+            store = SurvivorLog.open(directory); // only the new cluster may have a recreated vote
+        }
         advance.writeTo(store);
         store.write(List.of(singleMemberWrite(store, cluster)));
         return new Recovered(cluster, aside);

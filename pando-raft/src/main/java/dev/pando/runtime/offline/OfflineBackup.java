@@ -5,7 +5,6 @@ import dev.pando.backup.BackupWriter;
 import dev.pando.backup.ContentReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;
@@ -24,7 +23,7 @@ public final class OfflineBackup {
     public static Backup write(OfflineDirectory directory, OutputStream out) throws IOException {
         try (DataDirectory data = directory.openOverlay()) {
             ClusterId cluster = data.identity().orElseThrow().cluster();
-            LogStore store = data.openGroup(NodeConfig.GROUP);
+            LogStore store = SurvivorLog.open(data);
             if (store.lastIndex() == 0) {
                 throw new StorageException("The log in " + directory.path() + " is empty. Use another member's data.");
             }

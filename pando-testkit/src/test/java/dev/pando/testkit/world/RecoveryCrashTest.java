@@ -10,7 +10,10 @@ import dev.pando.Recovery;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.offline.LocalRecovery;
+import dev.pando.storage.directory.DataDirectory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +88,41 @@ final class RecoveryCrashTest {
         assertThat(outcomes.stream().distinct())
                 .containsExactly(
                         "waits in the cluster of before", "waits in a new cluster", "leads a new cluster", "done");
+    }
+
+    /** In the old cluster, a member with a recreated vote could vote twice in one term. */
+    @Test
+    void lostVoteIsRecreatedOnlyInTheNewCluster() throws IOException {
+        List<String> outcomes = new ArrayList<>();
+        boolean isDone = false;
+        for (int step = 1; !isDone; step++) {
+            SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+            SimulatedMachine machine = cluster.leader();
+            ClusterId before = SimulatedCluster.member(machine).status().cluster();
+            cluster.await(SimulatedCluster.append(machine, "kept"));
+            cluster.runFor(1_000);
+            cluster.machines().forEach(SimulatedMachine::crash);
+            Path data = Path.of("/" + machine.host());
+            Path vote = DataDirectory.groupFolder(data, NodeConfig.GROUP).resolve("vote");
+            machine.disk().delete(vote);
+            machine.disk().syncDirectory(vote.getParent());
+
+            machine.disk().dieAtOperation(step);
+            isDone = recover(machine, step);
+            machine.disk().kill();
+            ClusterId after =
+                    DataDirectory.identityIn(machine.disk(), data).orElseThrow().cluster();
+            outcomes.add((after.equals(before) ? "old cluster" : "new cluster")
+                    + (machine.disk().exists(vote) ? " with a vote" : " without a vote"));
+
+            assertThat(recover(machine, -step)).isTrue();
+            cluster.up(machine, MemberBootstrap.Intent.RESUME);
+            cluster.await(SimulatedCluster.append(machine, "after that"));
+            assertThat(lines(cluster, machine)).containsExactly("kept", "after that");
+        }
+
+        assertThat(outcomes.stream().distinct())
+                .containsExactly("old cluster without a vote", "new cluster without a vote", "new cluster with a vote");
     }
 
     private static String outcomeOfCrashAt(int step) {

@@ -29,8 +29,9 @@ public final class TornWriteCleaner {
         long from = tail.durableUpTo();
         if (tail.hasTornWrite()) {
             notices.warn(
-                    "{}: discarded {} bytes at offset {} that a crash left partially written. They"
-                            + " were never acknowledged; the log continues after entry {}.",
+                    "{}: discarded {} bytes at offset {} that a crash left partially written. They were never"
+                            + " acknowledged, unless the disk corrupted them afterwards. The log continues after"
+                            + " entry {}.",
                     path,
                     tail.nonZeroEnd() - tail.end(),
                     tail.end(),
