@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -34,8 +35,11 @@ public final class PandoMetrics implements MeterBinder {
 
     private static final boolean HAS_SERVICES = isPresent("dev.pando.service.tools.JsonService");
 
+    private static final Duration DEFAULT_QUERY_WAIT = Duration.ofMillis(500);
+
     private final Member member;
     private final Tags tags;
+    private final Duration queryWait;
 
     /** Creates meters with the tags {@code cluster}, {@code member} and {@code group}. */
     public PandoMetrics(Member member) {
@@ -44,9 +48,15 @@ public final class PandoMetrics implements MeterBinder {
 
     /** @param more tags to add to every meter; a {@code cluster} tag among them replaces the cluster's id */
     public PandoMetrics(Member member, Iterable<Tag> more) {
+        this(member, more, DEFAULT_QUERY_WAIT);
+    }
+
+    /** @param queryWait how long a scrape waits for a service's counters, before it reports their last values */
+    PandoMetrics(Member member, Iterable<Tag> more, Duration queryWait) {
         Objects.requireNonNull(member, "member");
         Objects.requireNonNull(more, "more");
         this.member = member;
+        this.queryWait = queryWait;
         this.tags = Tags.of(
                         "cluster",
                         member.status().cluster().toString(),
@@ -66,7 +76,7 @@ public final class PandoMetrics implements MeterBinder {
 
     /** Registers the meters, and returns what removes them. */
     Runnable register(MeterRegistry registry) {
-        Binding binding = new Binding(new MeterSet<>(registry, member, tags));
+        Binding binding = new Binding(new MeterSet<>(registry, member, tags), queryWait);
         binding.consensus();
         binding.log();
         member.options().ifPresent(options -> options.machines().forEach(binding::state));
@@ -87,7 +97,7 @@ public final class PandoMetrics implements MeterBinder {
     }
 
     /** The meters registered with one registry. */
-    private record Binding(MeterSet<Member> meters) {
+    private record Binding(MeterSet<Member> meters, Duration queryWait) {
         void consensus() {
             gauge("pando.term", "The latest term that the member has seen.", Status::term);
             gauge("pando.leading", "1 if the member is the leader, otherwise 0.", PandoMetrics::isLeading);
@@ -174,7 +184,7 @@ public final class PandoMetrics implements MeterBinder {
                 new StoreMeters(meters, machine).register();
             }
             if (HAS_SERVICES) {
-                ServiceMeters.register(meters, registered);
+                ServiceMeters.register(meters, registered, queryWait);
             }
             usage(
                     "pando.state.size",

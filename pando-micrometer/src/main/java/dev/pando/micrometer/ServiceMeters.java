@@ -8,6 +8,7 @@ import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.Overview;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -25,9 +26,9 @@ import java.util.stream.Collectors;
  */
 final class ServiceMeters {
     private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long WAIT_MS = 500;
 
     private final JsonService service;
+    private final Duration queryWait;
 
     /** By the request's name. */
     private volatile Map<String, Overview.Request> counters = Map.of();
@@ -40,13 +41,15 @@ final class ServiceMeters {
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(0);
     private long refreshedNanos = System.nanoTime() - REFRESH_NANOS;
 
-    private ServiceMeters(JsonService service) {
+    private ServiceMeters(JsonService service, Duration queryWait) {
         this.service = service;
+        this.queryWait = queryWait;
     }
 
     /** Does nothing unless the state machine is a service. */
-    static void register(MeterSet<Member> meters, RegisteredMachine<?, ?> machine) {
-        JsonService.of(machine.type().commands()).map(ServiceMeters::new).ifPresent(found -> found.register(meters));
+    static void register(MeterSet<Member> meters, RegisteredMachine<?, ?> machine, Duration queryWait) {
+        JsonService.of(machine.type().commands())
+                .ifPresent(service -> new ServiceMeters(service, queryWait).register(meters));
     }
 
     private void register(MeterSet<Member> all) {
@@ -133,7 +136,7 @@ final class ServiceMeters {
             refresh = service.on(member)
                     .run(BuiltIn.describe(), Consistency.LOCAL)
                     .thenAccept(json -> store(ExactJson.convert(json, Overview.class)));
-            refresh.get(WAIT_MS, TimeUnit.MILLISECONDS);
+            refresh.get(queryWait.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | RuntimeException e) {

@@ -15,6 +15,7 @@ import dev.pando.service.Service;
 import dev.pando.service.ServiceClient;
 import dev.pando.service.Table;
 import dev.pando.service.Tables;
+import dev.pando.testsupport.RealClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ final class ServiceMetersTest {
             sums.read(new Last());
             PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
-            new PandoMetrics(member).bindTo(registry);
+            new PandoMetrics(member, List.of(), RealClock.TIMEOUT).bindTo(registry);
 
             List<String> series = registry.scrape()
                     .lines()
@@ -94,7 +95,7 @@ final class ServiceMetersTest {
             db.createStatement().execute("CREATE TABLE notes (text)");
             PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
-            new PandoMetrics(member).bindTo(registry);
+            new PandoMetrics(member, List.of(), RealClock.TIMEOUT).bindTo(registry);
 
             assertThat(registry.get("pando.jdbc.lock.holder").gauge().value()).isEqualTo(1);
             assertThat(registry.get("pando.jdbc.lock.held").timeGauge().value()).isPositive();
