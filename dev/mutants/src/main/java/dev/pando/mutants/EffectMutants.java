@@ -49,11 +49,9 @@ final class EffectMutants {
                     "A failing deadline runs before each command.",
                     SERVICE.edit("DeadlineEvaluator", "if (failedRow == null && nowMs < retryAtMs) {", "if (false) {")),
             Mutant.of(
-                            "transaction-version-precedes-its-migration",
-                            "The previous release cannot start after a failed migration.",
-                            RAFT.edit(
-                                    "runtime/catalog/MachineVersions", "check.awaitsMigration(entry, agreed)", "false"))
-                    .ruleTestsAlone(ON_REAL_MEMBERS),
+                    "transaction-version-precedes-its-migration",
+                    "The previous release cannot start after a failed migration.",
+                    RAFT.edit("runtime/catalog/MachineVersions", "check.awaitsMigration(entry, agreed)", "false")),
             Mutant.of(
                             "transaction-command-enters-the-log",
                             "A leader that cannot evaluate a command appends it as if it were an effect.",

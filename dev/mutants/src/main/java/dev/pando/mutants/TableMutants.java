@@ -22,8 +22,8 @@ final class TableMutants {
                     "A changed element of a list silently loses its unknown fields.",
                     SERVICE.edit("values/UnknownFields", "if (mayRemain && ", "if (false && ")),
             Mutant.of(
-                    "tables-annotation-hides-unknown-fields",
-                    "A class that ignores unknown fields drops them.",
+                    "tables-mapper-hides-unknown-fields",
+                    "A mapper that ignores a class's unknown fields drops them.",
                     SERVICE.edit("values/NeverIgnoring", "builder.setIgnoreUnknownProperties(false);", "")),
             Mutant.of(
                     "tables-changed-key-type-misses-rows",

@@ -155,6 +155,15 @@ final class RowJsonTest {
     }
 
     @Test
+    void mapperThatIgnoresTheUnknownFieldsOfOneClassDoesNotDropThem() {
+        ObjectMapper lenient = new ObjectMapper();
+        lenient.configOverride(Item.class).setIgnorals(JsonIgnoreProperties.Value.forIgnoreUnknown(true));
+
+        assertThat(overwrite(lenient, Item.class, "{'name':'a','new':2}", new Item("b")))
+                .isEqualTo("{'name':'b','new':2}");
+    }
+
+    @Test
     void componentThatIgnoresUnknownFieldsDoesNotDropThem() {
         assertThat(overwrite("{'gift':{'name':'a','removed':1,'new':2}}", new LenientPart(new Item("b"))))
                 .isEqualTo("{'gift':{'name':'b','removed':1,'new':2}}");

@@ -35,6 +35,12 @@ final class RecoveryCrashTest {
         return !machine.disk().isDead();
     }
 
+    private static void commitAndCrashAll(SimulatedCluster cluster, String line) {
+        cluster.await(SimulatedCluster.append(cluster.leader(), line));
+        cluster.runFor(1_000);
+        cluster.machines().forEach(SimulatedMachine::crash);
+    }
+
     private static List<String> lines(SimulatedCluster cluster, SimulatedMachine of) {
         return cluster.readAll(of).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.DATA)
@@ -47,9 +53,7 @@ final class RecoveryCrashTest {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         SimulatedMachine machine = cluster.leader();
         ClusterId before = SimulatedCluster.member(machine).status().cluster();
-        cluster.await(SimulatedCluster.append(machine, "kept"));
-        cluster.runFor(1_000);
-        cluster.machines().forEach(SimulatedMachine::crash);
+        commitAndCrashAll(cluster, "kept");
         int crashes = 0;
         boolean isDone = false;
         while (!isDone) {
@@ -99,9 +103,7 @@ final class RecoveryCrashTest {
             SimulatedCluster cluster = SimulatedCluster.of(3, 1);
             SimulatedMachine machine = cluster.leader();
             ClusterId before = SimulatedCluster.member(machine).status().cluster();
-            cluster.await(SimulatedCluster.append(machine, "kept"));
-            cluster.runFor(1_000);
-            cluster.machines().forEach(SimulatedMachine::crash);
+            commitAndCrashAll(cluster, "kept");
             Path data = Path.of("/" + machine.host());
             Path vote = DataDirectory.groupFolder(data, NodeConfig.GROUP).resolve("vote");
             machine.disk().delete(vote);
