@@ -13,7 +13,8 @@ public final class LaunchFailures {
     private static final int ABANDON_ELECTION_TIMEOUTS = 6;
 
     private static final String LAST_RESORT = " If the other members are permanently gone or need a repair too, so that"
-            + " no leader can be elected, run `pando recover` on the member with the most data.";
+            + " no leader can be elected, run `pando recover` on each remaining member to see its plan."
+            + " Recover the one with the highest last term and, among those, the highest last index.";
 
     private LaunchFailures() {}
 

@@ -6,7 +6,8 @@ public final class Remedies {
             + " Move the old one away instead of deleting it.";
 
     private static final String LAST_RESORTS = " If the majority is permanently lost, run `pando recover` on the"
-            + " member with the most data. If this is the only copy, salvage the readable entries with `pando dump`.";
+            + " member with the highest last term and, among those, the highest last index."
+            + " If this is the only copy, salvage the readable entries with `pando dump`.";
 
     private static final String NO_COPY = " Never resume a member from an older copy of its directory.";
 
