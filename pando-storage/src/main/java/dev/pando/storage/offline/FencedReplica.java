@@ -2,7 +2,6 @@ package dev.pando.storage.offline;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.host.HostDirectory;
@@ -26,7 +25,7 @@ record FencedReplica(Disk disk, HostDirectory host, ReplicaRecord record) implem
 
     /** Returns empty unless the directory is that of a fenced replica. */
     static Optional<FencedReplica> find(Disk disk, Path hostPath, Path replica) throws IOException {
-        HostDirectory host = HostDirectory.openExisting(new ScratchDisk(disk), hostPath, Notices.LOGGED);
+        HostDirectory host = HostDirectory.openExisting(new ScratchDisk(disk), hostPath, DryRunNotices.TO_LOGGER);
         for (ReplicaRecord record : host.records()) {
             if (host.pathOf(record).equals(replica) && isFenced(host, record)) {
                 return Optional.of(new FencedReplica(disk, host, record));

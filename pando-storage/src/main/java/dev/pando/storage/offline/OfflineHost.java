@@ -111,8 +111,9 @@ public final class OfflineHost {
      * @since 0.4
      */
     public static void forEachReplica(Disk disk, Path path, boolean isInMemory, Visitor visitor) throws IOException {
-        try (StoppedHost host =
-                isInMemory ? StoppedHost.inMemory(disk, path, Notices.LOGGED) : StoppedHost.onDisk(disk, path)) {
+        try (StoppedHost host = isInMemory
+                ? StoppedHost.inMemory(disk, path, DryRunNotices.TO_LOGGER)
+                : StoppedHost.onDisk(disk, path)) {
             Map<String, ReplicaRecord> current = new LinkedHashMap<>();
             for (ReplicaRecord record : host.directory().records()) {
                 if (wouldResume(disk, record, host.directory().pathOf(record))) {

@@ -2,7 +2,6 @@ package dev.pando.storage.offline;
 
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.host.ReplicaRecord;
@@ -64,8 +63,9 @@ public final class ReplayedDirectory implements AutoCloseable {
             return new ReplayedDirectory(disk, path, null, null, false, () -> {});
         }
         Path replica = asHostNamesIt(disk, hostPath, path);
-        StoppedHost host =
-                isInMemory ? StoppedHost.inMemory(disk, hostPath, Notices.LOGGED) : StoppedHost.onDisk(disk, hostPath);
+        StoppedHost host = isInMemory
+                ? StoppedHost.inMemory(disk, hostPath, DryRunNotices.TO_LOGGER)
+                : StoppedHost.onDisk(disk, hostPath);
         String group = null;
         String refusal = null;
         for (ReplicaRecord record : host.directory().records()) {

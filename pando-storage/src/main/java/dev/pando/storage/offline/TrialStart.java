@@ -66,7 +66,18 @@ public record TrialStart(
     /** Like the method above, with a custom log store or null. Opening an established member's store only reads it. */
     public static DataDirectory openOverlay(
             Disk disk, Path path, LogOptions options, CustomLogStore.@Nullable Factory store) throws IOException {
-        return DataDirectory.openExisting(new ScratchDisk(disk), path, options.withSegmentBytes(SEGMENT_BYTES), store);
+        return DataDirectory.openExisting(new ScratchDisk(disk), path, forDryRun(options), store);
+    }
+
+    private static LogOptions forDryRun(LogOptions options) {
+        return new LogOptions(
+                SEGMENT_BYTES,
+                options.background(),
+                options.random(),
+                options.highestLevel(),
+                options.unfilledFrom(),
+                new DryRunNotices(options.notices()),
+                options.firstSegmentBytes());
     }
 
     /**
@@ -75,7 +86,7 @@ public record TrialStart(
      */
     static Outcome run(Disk disk, Path path, List<Long> groups) throws IOException {
         ScratchDisk scratch = new ScratchDisk(disk);
-        LogOptions options = LogOptions.defaults().withSegmentBytes(SEGMENT_BYTES);
+        LogOptions options = forDryRun(LogOptions.defaults());
         long lastIndex = 0;
         long commitIndex = 0;
         int level = 0;
