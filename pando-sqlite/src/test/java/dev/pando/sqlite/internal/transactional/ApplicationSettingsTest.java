@@ -52,10 +52,11 @@ final class ApplicationSettingsTest {
         return title.length();
     }
 
+    /** No name has a capital I, because the driver ignores such a name in a Turkish locale. */
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "date_class=TEXT", "date_class=real", "DATE_PRECISION=seconds&journal_mode=WAL",
+                "date_class=TEXT", "date_class=real", "Date_Precision=seconds&journal_mode=WAL",
                 "date_class=TEXT&date_string_format=yyyy-MM-dd'T'HH:mm", "recursive_triggers=on&busy_timeout=5000", ""
             })
     void handlersAndQueriesBehaveAsWithTheOldUrl(String parameters) throws Exception {
