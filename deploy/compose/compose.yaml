@@ -1,12 +1,12 @@
 # Three members on one host, for trying Pando (docs/operations/deployment.md). From the repository's root:
 #   mvn package -DskipTests
-#   docker build --file deploy/image/Dockerfile --tag pando:0.7.0 .
+#   docker build --file deploy/image/Dockerfile --tag pando:0.8.0 .
 #   PATH="$PWD:$PATH" deploy/compose/prepare
 #   docker compose --file deploy/compose/compose.yaml up --wait
 name: pando
 
 x-member: &member
-  image: pando:0.7.0
+  image: pando:0.8.0
   pull_policy: never
   command: [run, --peers, "pando-1,pando-2,pando-3", --access-file, /etc/pando/access/access.policy]
   environment:

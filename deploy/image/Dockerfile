@@ -1,5 +1,5 @@
 # Container image of the pando CLI. Run `mvn package` first, then:
-#   docker build --file deploy/image/Dockerfile --tag pando:0.7.0 .
+#   docker build --file deploy/image/Dockerfile --tag pando:0.8.0 .
 # The health check in compose.yaml needs the base's bash and openssl.
 FROM eclipse-temurin:25.0.5.1_2-jre-noble@sha256:2ec98aa522c472deadfd2b7c5b39bca680e33ef522a53a72f10789bdf89a6bb5
 

@@ -75,7 +75,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: pando-host}
       containers:
         - name: host
-          image: pando:0.7.0
+          image: pando:0.8.0
           command: [pando, host, --access-file, /etc/pando/access/access.policy]
           env:
             - name: POD

@@ -97,7 +97,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: pando}
       containers:
         - name: member
-          image: pando:0.7.0
+          image: pando:0.8.0
           command: [pando, run, --access-file, /etc/pando/access/access.policy]
           env:
             - name: POD

@@ -12,7 +12,7 @@
 
   <groupId>dev.pando</groupId>
   <artifactId>pando-spring-boot-3-tests</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
 
   <name>Pando on Spring Boot 3</name>
   <description>Runs the Spring Boot example, whose own build uses Spring Boot 4, on Spring Boot 3. Not published.</description>
@@ -33,17 +33,17 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-service</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <!-- These two provide /metrics. -->
     <dependency>
@@ -62,7 +62,7 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -12,7 +12,7 @@
 
   <groupId>dev.pando</groupId>
   <artifactId>pando-spring-boot-4-tests</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
 
   <name>Pando on Spring Boot 4</name>
   <description>Runs the starter's tests, whose own build uses Spring Boot 3, on Spring Boot 4. Not published.</description>
@@ -28,7 +28,7 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -70,13 +70,13 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-service</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -87,13 +87,13 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-jdbc</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

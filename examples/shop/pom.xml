@@ -21,7 +21,7 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-bom</artifactId>
-        <version>0.7.0-SNAPSHOT</version>
+        <version>0.8.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -1,7 +1,7 @@
 # Run `mvn package` first, then:
 #   docker build --tag notes:1 .
 # The base has Java, the user 10240, and the pando CLI, which the manifest's preStop hook and backups need.
-FROM pando:0.7.0
+FROM pando:0.8.0
 
 COPY jvm.flags /opt/app/jvm.flags
 COPY target/spring-service-1.0-SNAPSHOT.jar /opt/app/app.jar

@@ -25,17 +25,17 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-service</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <!-- These two provide /metrics. -->
     <dependency>
