@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param expiresMs when another process may take the lock from the holder
  */
 public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
-    static final WriteLock FREE = new WriteLock(List.of(), 0, 0);
+    public static final WriteLock FREE = new WriteLock(List.of(), 0, 0);
 
     private static final String HANDLERS = "handlers ";
 
@@ -92,7 +92,7 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     }
 
     /** Renews the holder's lease, or lets another process wait. That process first removes a holder that has expired. */
-    WriteLock requestedBy(Request request, long nowMs) {
+    public WriteLock requestedBy(Request request, long nowMs) {
         if (holder().equals(request.owner)) {
             return new WriteLock(queue, sinceMs, nowMs + request.leaseMs);
         }
@@ -118,7 +118,7 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     }
 
     /** Removes a process, whether it holds the lock or waits for it. */
-    WriteLock without(String owner, long nowMs) {
+    public WriteLock without(String owner, long nowMs) {
         List<Request> others = select(request -> !request.owner.equals(owner));
         return holder().equals(owner) ? grantedToFirst(others, nowMs) : new WriteLock(others, sinceMs, expiresMs);
     }
