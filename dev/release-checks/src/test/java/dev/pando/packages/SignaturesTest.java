@@ -24,7 +24,7 @@ final class SignaturesTest {
     /** Releases 0.1 and 0.2 exported some internal types, which must stay. */
     private static final String INTERNAL_TYPE_AFTER_0_2 = ".*\\[Internal, since (?!0\\.[12]]).*";
 
-    /** The SHA-256 of the sorted internal declarations of release 0.6. */
+    /** The SHA-256 of the sorted internal declarations of release 0.7. */
     private static final String RELEASED_INTERNALS = "0098c45909d3dd61b66302dddf5bdfbc3148c045722f4a2660c441eb5551c4fd";
 
     private static final String ADDITIONS = "dev/release-checks/internal-additions.txt";
