@@ -103,6 +103,9 @@ public final class FeatureLevel {
     /** Free-form JSON in a service's command keeps every digit of its numbers. */
     public static final int EXACT_TREES = 6;
 
+    /** A write to SQLite may have a date of its own, and its checksum does not depend on a table's former names. */
+    public static final int DATED_WRITES = 7;
+
     /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.

@@ -25,7 +25,7 @@ public final class ProtocolLevel {
     public static final int AUTOMATIC = 2;
 
     /** The highest level that this release supports. */
-    public static final int HIGHEST = 6;
+    public static final int HIGHEST = 7;
 
     /** The highest level that can be encoded. */
     static final int MAX = 0xffff;

@@ -37,7 +37,7 @@ public final class MachineKinds {
 
     private static int levelOf(String kind) {
         if (isTransactional(kind)) {
-            return FeatureLevel.CHECKED_EFFECTS;
+            return FeatureLevel.DATED_WRITES;
         }
         if (isService(kind)) {
             return FeatureLevel.SERVICE_OUTCOMES;

@@ -8,6 +8,14 @@ public interface Attempt {
     /** Returns the leader's time since the epoch at the start of the run. {@link EffectStore#apply} receives it too. */
     long dateMs();
 
+    /**
+     * Returns the time since the epoch that the running SQL statement reads. A handler has one date for all its
+     * statements, but a transaction of the JDBC driver reads the clock for each.
+     */
+    default long statementDateMs() {
+        return dateMs();
+    }
+
     /** Returns the cluster's protocol level. Every member can apply the changes of that level. */
     int protocolLevel();
 

@@ -175,18 +175,18 @@ final class HandshakeTest {
         for (int highest : new int[] {1, 2, 65_535}) {
             Hello hello = new Hello(0, highest, CLUSTER, MEMBER, null, 5, 5, 6);
             assertThat(Handshake.respond(hello, acceptor))
-                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 6), CLUSTER, MEMBER, 5, 6, 7));
+                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 7), CLUSTER, MEMBER, 5, 6, 7));
         }
     }
 
     @Test
     void disjointLevelsAreRejectedWithBothRangesBeforeTheAcceptorRuns() {
         RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
-        assertThat(Handshake.respond(new Hello(7, 8, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
+        assertThat(Handshake.respond(new Hello(8, 9, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isEqualTo(new Verdict.Refusal(
                         Verdict.Code.LEVEL,
-                        "The member supports protocol levels 1 to 6, but the connecting side supports levels 7 "
-                                + "to 8: upgrade the older one."));
+                        "The member supports protocol levels 1 to 7, but the connecting side supports levels 8 "
+                                + "to 9: upgrade the older one."));
         assertThat(Handshake.respond(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isInstanceOf(Verdict.Refusal.class);
         assertThat(acceptor.hellos()).isEmpty();

@@ -350,7 +350,8 @@ public final class Samples {
         samples.put("Hello-client-3", new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0));
         samples.put("Hello-client-4", new Hello(1, 4, ClusterId.UNKNOWN, null, null, 0, 0, 0));
         samples.put("Hello-client-5", new Hello(1, 5, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-6", Hello.client(ClusterId.UNKNOWN));
+        samples.put("Hello-client-6", new Hello(1, 6, ClusterId.UNKNOWN, null, null, 0, 0, 0));
+        samples.put("Hello-client-7", Hello.client(ClusterId.UNKNOWN));
         return samples;
     }
 

@@ -306,10 +306,10 @@ final class BadInputTest {
     void disjointProtocolLevelsAreRejected() throws IOException, InterruptedException {
         try (LoopbackServer server = new LoopbackServer(longTimeouts());
                 RawPeer peer = RawPeer.connect(server.port())) {
-            peer.send(Handshake.encode(new Hello(7, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
+            peer.send(Handshake.encode(new Hello(8, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
             assertThat(new String(peer.receiveUntilClosed(), StandardCharsets.UTF_8))
                     .endsWith(
-                            "The member supports protocol levels 1 to 6, but the connecting side supports levels 7 to "
+                            "The member supports protocol levels 1 to 7, but the connecting side supports levels 8 to "
                                     + "9: upgrade the older one.");
             server.assertHealthyClientIsServed();
         }

@@ -350,11 +350,11 @@ public abstract class TransportContract {
         RecordingAcceptor acceptor = new RecordingAcceptor(WELCOME);
         Transport.Listening listening = transport("server").listen(host("server") + ":0", acceptor);
         RecordingHandler recorder = new RecordingHandler();
-        transport("client").connect(addressOf(listening), new Hello(7, 9, CLUSTER, null, null, 0, 0, 0), recorder);
+        transport("client").connect(addressOf(listening), new Hello(8, 9, CLUSTER, null, null, 0, 0, 0), recorder);
         CloseReason reason = nextIsClosed(recorder);
         assertThat(reason.kind()).isEqualTo(CloseReason.Kind.REFUSED);
         assertThat(reason.refusal()).isEqualTo(Verdict.Code.LEVEL);
-        assertThat(reason.detail()).contains("levels 1 to " + Hello.LEVEL).contains("levels 7 to 9");
+        assertThat(reason.detail()).contains("levels 1 to " + Hello.LEVEL).contains("levels 8 to 9");
         assertThat(acceptor.hellos()).isEmpty();
     }
 

@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.member;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.service.ShutdownInterrupt;
 import dev.pando.jdbc.internal.connection.Database;
 import dev.pando.jdbc.internal.store.DriverProvider;
@@ -45,7 +46,12 @@ public final class EmbeddedMember {
 
     /** Returns the declaration of the store that this member's connections use. */
     public DriverProvider database(DriverUrl url) {
-        return new DriverProvider(DriverService.SERVICE, url.forHandlers(), this::onOpen);
+        return new DriverProvider(DriverService.SERVICE, url.forHandlers(), this::onOpen, this::committedLevel);
+    }
+
+    private int committedLevel() {
+        Member current = member();
+        return current == null ? ProtocolLevel.LOWEST : current.committedProtocolLevel();
     }
 
     private void onOpen(DriverStore opened) {

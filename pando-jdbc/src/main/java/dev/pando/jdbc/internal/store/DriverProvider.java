@@ -7,14 +7,17 @@ import dev.pando.service.store.StoreProvider;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import java.sql.Connection;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Opens a {@link DriverStore} on a member. Immutable.
  *
  * @param options apply to the handlers of declared commands
  * @param onOpen receives each store that the member opens. It opens another after it has copied a checkpoint
+ * @param committedLevel returns the protocol level that the member knows to be committed. Any thread calls it
  */
-public record DriverProvider(Service service, DatabaseOptions options, Consumer<DriverStore> onOpen)
+public record DriverProvider(
+        Service service, DatabaseOptions options, Consumer<DriverStore> onOpen, IntSupplier committedLevel)
         implements TransactionalStore<Connection, Connection>, StoreProvider<Connection, Connection> {
     @Override
     public Object provider() {
@@ -27,7 +30,7 @@ public record DriverProvider(Service service, DatabaseOptions options, Consumer<
             throw new IllegalArgumentException("The driver's database cannot hold the state of " + declared
                     + ". Add your commands and queries to PandoDriver.service() instead.");
         }
-        return new DriverProvider(declared, options, onOpen);
+        return new DriverProvider(declared, options, onOpen, committedLevel);
     }
 
     @Override
@@ -42,7 +45,7 @@ public record DriverProvider(Service service, DatabaseOptions options, Consumer<
 
     @Override
     public DriverStore open(MachineContext context) {
-        DriverStore store = new DriverStore(context, service, options);
+        DriverStore store = new DriverStore(context, service, options, committedLevel);
         onOpen.accept(store);
         return store;
     }

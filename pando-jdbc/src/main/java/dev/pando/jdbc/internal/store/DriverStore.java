@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.store;
 
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     private final boolean handlersHaveForeignKeys;
     private final DeferredRecords records;
     private final Exports exports;
+    private final IntSupplier committedLevel;
 
     /** The lock after the last batch, so that an application thread never sees a grant before the commits ahead of it. */
     private volatile WriteLock lock;
@@ -71,9 +74,10 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     /** Whether the running batch has applied a commit. */
     private boolean hasCommit;
 
-    DriverStore(MachineContext context, Service service, DatabaseOptions options) {
+    DriverStore(MachineContext context, Service service, DatabaseOptions options, IntSupplier committedLevel) {
         DatabaseFiles.requireOwnFiles(context);
         this.service = service;
+        this.committedLevel = committedLevel;
         handlersHaveForeignKeys = options.enforcesForeignKeys();
         database = new RecordedDatabase(context, DatabaseFiles.DATA, options);
         writer = new SharedWriter(database, this::head);
@@ -93,6 +97,14 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     public Head head() {
         return head;
+    }
+
+    /**
+     * Returns the protocol level at which a transaction records its writes. That level is committed, so every later
+     * leader accepts them. Called by any thread.
+     */
+    public int protocolLevel() {
+        return Math.max(FeatureLevel.CHECKED_EFFECTS, committedLevel.getAsInt());
     }
 
     /** @param listener runs on the state machine thread after each batch and when the store closes, and must not block */

@@ -19,11 +19,18 @@ public final class Changes {
     /** Like {@link #STATEMENTS}, with the leader's {@link SqlCode}, and a checksum for each write. */
     public static final byte CHECKED_STATEMENTS = 3;
 
+    /**
+     * Like {@link #CHECKED_STATEMENTS}, from protocol level 7 on. A write may have a date of its own, and every checksum
+     * is reliable. The format 4 is {@link DriverChanges}.
+     */
+    public static final byte DATED_STATEMENTS = 5;
+
     /** The bits that follow a checked write's settings. */
     static final int HAS_INPUTS = 16;
 
     static final int IS_SAMPLED = 32;
     static final int LACKS_CHECKSUM = 64;
+    static final int HAS_DATE = 128;
 
     static final byte NULL = 0;
     static final byte INTEGER = 1;
@@ -36,6 +43,7 @@ public final class Changes {
 
     private ByteBuffer buffer = ByteBuffer.allocate(256);
 
+    private final byte format;
     private final boolean hasForeignKeys;
 
     private final @Nullable SqlCode code;
@@ -45,8 +53,22 @@ public final class Changes {
      * @param code null if the writes have no checksums
      */
     public Changes(boolean hasForeignKeys, @Nullable SqlCode code) {
+        this(code == null ? STATEMENTS : CHECKED_STATEMENTS, hasForeignKeys, code);
+    }
+
+    private Changes(byte format, boolean hasForeignKeys, @Nullable SqlCode code) {
+        this.format = format;
         this.hasForeignKeys = hasForeignKeys;
         this.code = code;
+    }
+
+    /** Returns changes in the format {@link #DATED_STATEMENTS}. */
+    public static Changes dated(boolean hasForeignKeys, SqlCode code) {
+        return new Changes(DATED_STATEMENTS, hasForeignKeys, code);
+    }
+
+    public boolean isDated() {
+        return format == DATED_STATEMENTS;
     }
 
     public void add(Write write) {
@@ -67,7 +89,7 @@ public final class Changes {
     }
 
     private void putHeader() {
-        reserve(1).put(code == null ? STATEMENTS : CHECKED_STATEMENTS);
+        reserve(1).put(format);
         putNumber(hasForeignKeys ? 1 : 0);
         if (code != null) {
             putValue(code.sqliteVersion());
@@ -84,7 +106,14 @@ public final class Changes {
         } else if (checksum.isSampled()) {
             flags |= IS_SAMPLED;
         }
+        Long dateMs = write.inputs().dateMs;
+        if (dateMs != null) {
+            flags |= HAS_DATE;
+        }
         putNumber(write.settings() | flags);
+        if (dateMs != null) {
+            putNumber(dateMs);
+        }
         if (hasInputs) {
             putInputs(write);
         }

@@ -14,28 +14,36 @@ import org.jspecify.annotations.Nullable;
 public final class ChangesReader {
     private final ByteBuffer buffer;
     private final Map<Long, String> sqlByOffset = new HashMap<>();
+    private final boolean isDated;
     private final boolean hasForeignKeys;
     private final @Nullable SqlCode code;
 
     public ChangesReader(byte[] changes) {
         buffer = ByteBuffer.wrap(changes);
         if (changes.length == 0) {
+            isDated = false;
             hasForeignKeys = false;
             code = null;
             return;
         }
         byte format = buffer.get();
-        if (format != Changes.STATEMENTS && format != Changes.CHECKED_STATEMENTS) {
+        isDated = format == Changes.DATED_STATEMENTS;
+        if (format != Changes.STATEMENTS && format != Changes.CHECKED_STATEMENTS && !isDated) {
             throw new IllegalArgumentException(
                     "The SQLite changes have the unknown format " + format + ". Upgrade Pando on this member.");
         }
         hasForeignKeys = readNumber() != 0;
-        code = format == Changes.CHECKED_STATEMENTS ? readCode() : null;
+        code = format == Changes.STATEMENTS ? null : readCode();
     }
 
     private SqlCode readCode() {
         String sqliteVersion = (String) Objects.requireNonNull(readValue());
         return new SqlCode(sqliteVersion, readNumber() != 0);
+    }
+
+    /** Returns whether the changes have the format {@link Changes#DATED_STATEMENTS}. */
+    public boolean isDated() {
+        return isDated;
     }
 
     public boolean hasForeignKeys() {
@@ -60,6 +68,9 @@ public final class ChangesReader {
         int flags = (int) readNumber();
         Long lastRowId = null;
         Inputs inputs = Inputs.forReplay();
+        if (isDated && (flags & Changes.HAS_DATE) != 0) {
+            inputs.recordDate(readNumber());
+        }
         if (code == null || (flags & Changes.HAS_INPUTS) != 0) {
             lastRowId = (Long) readValue();
             readInto(inputs);
@@ -68,7 +79,7 @@ public final class ChangesReader {
         boolean isSampled = (flags & Changes.IS_SAMPLED) != 0;
         boolean hasChecksum = code != null && (flags & Changes.LACKS_CHECKSUM) == 0;
         RowChecksum checksum = hasChecksum ? new RowChecksum(buffer.getInt(), isSampled) : null;
-        int settings = flags & ~(Changes.HAS_INPUTS | Changes.IS_SAMPLED | Changes.LACKS_CHECKSUM);
+        int settings = flags & ~(Changes.HAS_INPUTS | Changes.IS_SAMPLED | Changes.LACKS_CHECKSUM | Changes.HAS_DATE);
         return new Write(sql, values, settings, lastRowId, inputs, changedRows, checksum);
     }
 

@@ -8,7 +8,7 @@ import java.util.Arrays;
  *
  * @param lock the encoded state of the lock
  * @param tag the value that names the transaction's commit
- * @param dateMs the date that the transaction's time functions returned
+ * @param dateMs the time that the clock shows to each write without a date of its own
  * @param statements as {@link Changes} encodes them; empty if only the lock has changed
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

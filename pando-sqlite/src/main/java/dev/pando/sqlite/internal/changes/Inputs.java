@@ -22,6 +22,9 @@ public final class Inputs {
     /** Null unless the statement has used random bytes. */
     byte @Nullable [] seed;
 
+    /** Null unless the statement has read the clock, and seen another time than the date of its commit. */
+    @Nullable Long dateMs;
+
     private final Supplier<RandomGenerator> seeds;
     private ByteBuffer block = ByteBuffer.allocate(0);
     private long blockCount;
@@ -37,6 +40,16 @@ public final class Inputs {
         return new Inputs(() -> {
             throw new IllegalStateException("The statement needs random bytes, but used none on the leader.");
         });
+    }
+
+    /** Gives the statement a date of its own. Only {@link Changes#dated} changes can hold it. */
+    public void recordDate(long statementDateMs) {
+        dateMs = statementDateMs;
+    }
+
+    /** Returns the time that the statement's clock shows in a replay. */
+    public long dateMs(long commitDateMs) {
+        return dateMs == null ? commitDateMs : dateMs;
     }
 
     /** Returns the recorded result of a call, after recording the local one if there was none. */

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One statement that has succeeded on the leader, with everything but the data and the date that decided its effect.
+ * One statement that has succeeded on the leader, with everything that decided its effect, apart from the data and
+ * the date of its commit.
  *
  * @param values the parameters: null, {@code Long}, {@code Double}, {@code String} or {@code byte[]}
  * @param settings the bits of each {@link Setting} that was on

@@ -134,6 +134,10 @@ public final class RecordedDatabase implements AutoCloseable {
      */
     public void verify(Attempt attempt, byte[] changes, long dateMs) {
         ChangesReader writes = new ChangesReader(changes);
+        if (writes.isDated() && attempt.protocolLevel() < FeatureLevel.DATED_WRITES) {
+            throw new CommandRejectedException("The transaction needs protocol level " + FeatureLevel.DATED_WRITES
+                    + ", but the cluster is at level " + attempt.protocolLevel() + ".");
+        }
         while (writes.offset() < changes.length) {
             ParsedSql sql = engine.pool.parse(writes.next().sql());
             if (writes.code() == null || !sql.isWrite() || sql.objection() != null) {

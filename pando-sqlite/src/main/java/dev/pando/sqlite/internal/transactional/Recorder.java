@@ -1,6 +1,7 @@
 package dev.pando.sqlite.internal.transactional;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.store.Attempt;
 import dev.pando.sqlite.internal.changes.Changes;
 import dev.pando.sqlite.internal.changes.ChangesReader;
@@ -72,8 +73,15 @@ final class Recorder extends QueryBackend {
         this.attempt = attempt;
         this.isReadOnly = isReadOnly;
         this.restart = restart;
-        this.changes = new Changes(engine.hasForeignKeys(), engine.isChecking() ? engine.code : null);
+        this.changes = newChanges(engine, attempt.protocolLevel());
         this.ofReads = new Inputs(attempt::random);
+    }
+
+    private static Changes newChanges(WriteEngine engine, int protocolLevel) {
+        if (protocolLevel >= FeatureLevel.DATED_WRITES) {
+            return Changes.dated(engine.hasForeignKeys(), engine.code);
+        }
+        return new Changes(engine.hasForeignKeys(), engine.isChecking() ? engine.code : null);
     }
 
     /** Returns whether SQLite should interrupt what it is running. The store's own statements always finish. */
@@ -102,7 +110,7 @@ final class Recorder extends QueryBackend {
     @Override
     public <T> T read(Backend.Call<T> call) throws SQLException {
         engine.beforeRead();
-        engine.functions.useForRead(attempt.dateMs(), ofReads);
+        engine.functions.useForRead(attempt.statementDateMs(), ofReads);
         engine.counters.startStatement(changedRows);
         running = ofReads;
         try {
@@ -191,7 +199,8 @@ final class Recorder extends QueryBackend {
         boolean readsLastRowId = facts.readsLastRowId() || sql.names().contains("LAST_INSERT_ROWID");
         Long lastRowId = readsLastRowId ? Long.valueOf(lastRowId()) : null;
         Inputs inputs = new Inputs(attempt::random);
-        engine.functions.use(attempt.dateMs(), inputs);
+        long dateMs = changes.isDated() ? attempt.statementDateMs() : attempt.dateMs();
+        engine.functions.use(dateMs, inputs);
         engine.counters.startStatement(changedRows);
         WriteEngine.Outcome outcome;
         running = inputs;
@@ -203,6 +212,9 @@ final class Recorder extends QueryBackend {
         }
         if (engine.isChecking()) {
             rowChecks.verifyOptions(sql, facts);
+        }
+        if (engine.functions.hasReadClock() && dateMs != attempt.dateMs()) {
+            inputs.recordDate(dateMs);
         }
         changes.add(new Write(
                 sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows(), outcome.checksum()));

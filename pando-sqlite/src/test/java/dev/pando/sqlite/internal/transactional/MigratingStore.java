@@ -27,7 +27,7 @@ final class MigratingStore implements MachineContext, Attempt, AutoCloseable {
     /** The changes that this instance has applied. */
     final List<byte[]> log = new ArrayList<>();
 
-    int protocolLevel = 6;
+    int protocolLevel = 7;
 
     private final Path directory;
     private final int lastMigration;

@@ -48,7 +48,7 @@ public final class RecordedPair implements AutoCloseable {
     }
 
     RecordedPair(Path directory, String schema) throws Exception {
-        this(directory, schema, DatabaseOptions.DEFAULT, 6);
+        this(directory, schema, DatabaseOptions.DEFAULT, 7);
     }
 
     RecordedPair(Path directory, String schema, DatabaseOptions options, int protocolLevel) throws Exception {

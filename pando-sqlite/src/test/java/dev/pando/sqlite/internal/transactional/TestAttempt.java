@@ -15,7 +15,10 @@ final class TestAttempt implements Attempt {
     /** How many more checks pass before the attempt is cancelled. */
     long checksLeft = Long.MAX_VALUE;
 
-    int protocolLevel = 6;
+    int protocolLevel = 7;
+
+    /** How far the statements' clock has advanced since the attempt's date. */
+    long elapsedMs;
 
     private final long dateMs;
     private final RandomGenerator random;
@@ -34,6 +37,11 @@ final class TestAttempt implements Attempt {
     @Override
     public long dateMs() {
         return dateMs;
+    }
+
+    @Override
+    public long statementDateMs() {
+        return dateMs + elapsedMs;
     }
 
     @Override

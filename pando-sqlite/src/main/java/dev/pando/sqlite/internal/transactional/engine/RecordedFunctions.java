@@ -36,6 +36,7 @@ public final class RecordedFunctions {
     private final Map<String, @Nullable Object> clockValues = new HashMap<>();
 
     private long dateMs;
+    private boolean hasReadClock;
 
     /** Null unless a write is running. */
     private @Nullable Inputs inputs;
@@ -161,9 +162,15 @@ public final class RecordedFunctions {
     /** Prepares for a write. */
     public void use(long dateMs, Inputs ofWrite) {
         this.dateMs = dateMs;
+        hasReadClock = false;
         inputs = ofWrite;
         unstableCalls.clear();
         clockValues.clear();
+    }
+
+    /** Returns whether a function has read the clock since {@link #use}. */
+    public boolean hasReadClock() {
+        return hasReadClock;
     }
 
     /** Prepares for a read, which records nothing, and takes no random bytes from any write. */
@@ -199,10 +206,11 @@ public final class RecordedFunctions {
     }
 
     private String now() {
+        hasReadClock = true;
         return Instant.ofEpochMilli(dateMs).toString();
     }
 
-    /** Calls a time function, with the effect's date in place of the clock. Records a result that needs the zone. */
+    /** Calls a time function, with the statement's date in place of the clock. Records a result that needs the zone. */
     private @Nullable Object time(String name, List<@Nullable Object> arguments) {
         boolean isDifference = name.equals("timediff");
         int firstTime = SqlFunction.firstTimeOf(name);

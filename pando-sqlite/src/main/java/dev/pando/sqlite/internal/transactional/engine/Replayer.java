@@ -90,7 +90,7 @@ public final class Replayer {
         if (lastRowId != null) {
             engine.scratch.setLastRowId(lastRowId);
         }
-        engine.functions.use(dateMs, write.inputs());
+        engine.functions.use(write.inputs().dateMs(dateMs), write.inputs());
         engine.schema.facts(); // any reload must precede the compilation
         Compiled statement = engine.pool.take(write.sql());
         try {
