@@ -30,6 +30,8 @@ final class Digest {
             add(Arrays.asList(result.rows(), result.totalChanges()));
         } else if (part instanceof Rows rows) {
             add(List.of(rows.columns(), rows.values()));
+        } else if (part instanceof Rows.StoredText stored) {
+            addBytes("StoredText", stored.bytes());
         } else if (part instanceof List<?> list) {
             addBytes("List", Integer.toString(list.size()).getBytes(UTF_8));
             list.forEach(this::add);

@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -51,14 +52,9 @@ record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) imp
 
     private static String digestOf(ResultSet rows) throws SQLException {
         Digest digest = new Digest();
-        int columns = rows.getMetaData().getColumnCount();
-        for (int i = 1; i <= columns; i++) {
-            digest.add(rows.getMetaData().getColumnName(i));
-        }
+        digest.add(Rows.columnsOf(rows));
         while (rows.next()) {
-            for (int i = 1; i <= columns; i++) {
-                digest.add(rows.getObject(i));
-            }
+            digest.add(Rows.currentRowOf(rows));
         }
         return digest.finish();
     }

@@ -93,6 +93,12 @@ public final class Compiled extends JDBC4PreparedStatement {
         return executeQuery();
     }
 
+    /** Runs an {@linkplain #open open} statement again, up to its first row. */
+    void restart(List<@Nullable Object> values) throws SQLException {
+        pointer.safeRunInt(DB::reset);
+        getDatabase().execute(this, values.toArray());
+    }
+
     /** Runs the statement to its end, and returns its rows; null if it has no columns. */
     public @Nullable Rows readAll(List<@Nullable Object> values) throws SQLException {
         return readAll(values, 0);

@@ -1,19 +1,31 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pando.OverloadedException;
 import dev.pando.internal.limit.CallMemory;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
+import org.sqlite.core.Codes;
+import org.sqlite.core.CoreStatement;
+import org.sqlite.core.DB;
+import org.sqlite.core.SafeStmtPtr;
 
-/** A result on the heap. Each value has one of SQLite's five types. */
-public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
+/**
+ * A result on the heap.
+ *
+ * @param values each is null, a {@code Long}, a {@code Double}, a {@code String}, a {@link StoredText} or a {@code byte[]}
+ * @param hasReachedMaxRows whether the statement's limit has ended the result
+ */
+public record Rows(List<Column> columns, List<List<@Nullable Object>> values, boolean hasReachedMaxRows) {
     private static final String REMEDY =
             "The whole result is held at once. Return fewer rows or columns, or iterate over a SELECT instead. With Pando's"
                     + " driver, run that SELECT before the transaction's first write.";
@@ -23,11 +35,31 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
     private static final int NUMBER_BYTES = 24;
     private static final int TEXT_BYTES = 48;
 
-    /** The metadata that does not follow from a column's values. */
-    public record Column(String name, String table, int type, String typeName, int precision, int scale) {
+    /**
+     * The metadata that does not follow from a column's values.
+     *
+     * @param declaredType null for an expression, and for a column without a type
+     * @param nullability as {@link ResultSetMetaData#isNullable} returns it
+     */
+    public record Column(
+            String name, String table, @Nullable String declaredType, int nullability, boolean isAutoIncrement) {
+        /** Returns the column of an expression whose values are integers. */
         public static Column ofInteger(String name) {
-            return new Column(name, "", java.sql.Types.INTEGER, "INTEGER", 0, 0);
+            return new Column(name, "", null, ResultSetMetaData.columnNullable, false);
         }
+    }
+
+    /** A text whose bytes do not follow from its characters, because they are invalid or the database uses UTF-16. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record StoredText(String text, byte[] bytes) {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    public Rows(List<Column> columns, List<List<@Nullable Object>> values) {
+        this(columns, values, false);
     }
 
     static Rows ofGeneratedKey(@Nullable Long key) {
@@ -46,44 +78,64 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
     }
 
     private static Rows read(ResultSet result, CallMemory.Share share) throws SQLException {
-        ResultSetMetaData metadata = result.getMetaData();
-        List<Column> columns = new ArrayList<>();
-        for (int i = 1; i <= metadata.getColumnCount(); i++) {
-            columns.add(new Column(
-                    metadata.getColumnName(i),
-                    metadata.getTableName(i),
-                    metadata.getColumnType(i),
-                    metadata.getColumnTypeName(i),
-                    sizeOf(metadata::getPrecision, i),
-                    sizeOf(metadata::getScale, i)));
-        }
+        List<Column> columns = columnsOf(result);
         List<List<@Nullable Object>> values = new ArrayList<>();
         long heldBytes = 0;
         while (result.next()) {
-            List<@Nullable Object> row = new ArrayList<>(columns.size());
-            for (int i = 1; i <= columns.size(); i++) {
-                row.add(result.getObject(i));
-            }
+            List<@Nullable Object> row = currentRowOf(result);
             values.add(row);
             long bytes = bytesOf(row);
             heldBytes += bytes;
             share.hold(heldBytes);
             share.allocated(bytes);
         }
-        return new Rows(columns, values);
+        return new Rows(columns, values, !values.isEmpty() && !result.isAfterLast());
     }
 
-    private interface Size {
-        int of(int column) throws SQLException;
-    }
-
-    /** The driver parses the declared type, and fails on one such as {@code VARCHAR(MAX)}. */
-    private static int sizeOf(Size size, int column) throws SQLException {
-        try {
-            return size.of(column);
-        } catch (NumberFormatException | IndexOutOfBoundsException e) {
-            return 0;
+    /** Describes the columns of a result of the driver. */
+    public static List<Column> columnsOf(ResultSet result) throws SQLException {
+        ResultSetMetaData metadata = result.getMetaData();
+        SafeStmtPtr statement = ((CoreStatement) result.getStatement()).pointer;
+        List<Column> columns = new ArrayList<>();
+        for (int i = 1; i <= metadata.getColumnCount(); i++) {
+            int index = i - 1;
+            String table = metadata.getTableName(i);
+            boolean isStored = !table.isEmpty();
+            columns.add(new Column(
+                    metadata.getColumnName(i),
+                    table,
+                    statement.safeRun((db, pointer) -> db.column_decltype(pointer, index)),
+                    isStored ? metadata.isNullable(i) : ResultSetMetaData.columnNullable,
+                    isStored && metadata.isAutoIncrement(i)));
         }
+        return columns;
+    }
+
+    /** Copies the current row of a result of the driver. */
+    public static List<@Nullable Object> currentRowOf(ResultSet result) throws SQLException {
+        return ((CoreStatement) result.getStatement()).pointer.safeRun(Rows::currentRowOf);
+    }
+
+    private static List<@Nullable Object> currentRowOf(DB db, long statement) throws SQLException {
+        int size = db.column_count(statement);
+        List<@Nullable Object> row = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            row.add(
+                    switch (db.column_type(statement, i)) {
+                        case Codes.SQLITE_INTEGER -> Long.valueOf(db.column_long(statement, i));
+                        case Codes.SQLITE_FLOAT -> Double.valueOf(db.column_double(statement, i));
+                        case Codes.SQLITE_TEXT -> textOf(db, statement, i);
+                        case Codes.SQLITE_BLOB -> db.column_blob(statement, i);
+                        default -> null;
+                    });
+        }
+        return row;
+    }
+
+    private static Object textOf(DB db, long statement, int index) throws SQLException {
+        byte[] bytes = db.column_blob(statement, index); // first, because reading the text converts it to UTF-8
+        String text = db.column_text(statement, index);
+        return Arrays.equals(bytes, text.getBytes(UTF_8)) ? text : new StoredText(text, bytes);
     }
 
     private static long bytesOf(List<@Nullable Object> row) {
@@ -91,6 +143,8 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
         for (Object value : row) {
             if (value instanceof String text) {
                 bytes += TEXT_BYTES + text.length();
+            } else if (value instanceof StoredText stored) {
+                bytes += 2L * TEXT_BYTES + 2L * stored.text.length() + stored.bytes.length;
             } else {
                 bytes += value instanceof byte[] blob ? NUMBER_BYTES + blob.length : NUMBER_BYTES;
             }
@@ -100,6 +154,7 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values) {
 
     /** @param maxRows 0 for no limit */
     public Rows limitedTo(long maxRows) {
-        return maxRows == 0 || maxRows >= values.size() ? this : new Rows(columns, values.subList(0, (int) maxRows));
+        boolean isReached = maxRows > 0 && maxRows <= values.size();
+        return isReached ? new Rows(columns, values.subList(0, (int) maxRows), true) : this;
     }
 }

@@ -1,0 +1,63 @@
+package dev.pando.jdbc.internal.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
+import dev.pando.sqlite.internal.jdbc.TrackingConnection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+
+final class DigestTest {
+    /** The first three have the same characters. */
+    private static final List<String> VALUES = List.of(
+            "CAST(x'fe' AS TEXT)", "CAST(x'ff' AS TEXT)", "char(65533)", "x'ff'", "1", "1.0", "'1'", "''", "NULL");
+
+    private static final class Direct implements Backend {
+        @Override
+        public List<String> split(String script) {
+            return List.of(script);
+        }
+
+        @Override
+        public <T> T read(Call<T> call) throws SQLException {
+            return call.run();
+        }
+    }
+
+    private static List<String> digestsOfEachValue(boolean isStreamed) throws SQLException {
+        List<String> digests = new ArrayList<>();
+        try (TrackingConnection db = new TrackingConnection(":memory:", new Properties())) {
+            StatementPool pool = new StatementPool(db, sql -> ParsedSql.of(ParsedSql.Kind.SELECT, sql, ""), 1_000);
+            for (String value : VALUES) {
+                String sql = "SELECT " + value + " AS v";
+                digests.add(
+                        isStreamed
+                                ? new StreamedRead(sql, List.of(), 0).run(pool, new Direct())
+                                : digestOfBuffered(pool.take(sql)));
+            }
+        }
+        return digests;
+    }
+
+    private static String digestOfBuffered(Compiled statement) throws SQLException {
+        Digest digest = new Digest();
+        digest.add(statement.readAll(List.of()));
+        return digest.finish();
+    }
+
+    @Test
+    void streamedResultsHaveTheSameDigestOnlyIfTheirBytesAndTypesAreEqual() throws SQLException {
+        assertThat(digestsOfEachValue(true)).doesNotHaveDuplicates().isEqualTo(digestsOfEachValue(true));
+    }
+
+    @Test
+    void bufferedResultsHaveTheSameDigestOnlyIfTheirBytesAndTypesAreEqual() throws SQLException {
+        assertThat(digestsOfEachValue(false)).doesNotHaveDuplicates().isEqualTo(digestsOfEachValue(false));
+    }
+}

@@ -1,0 +1,165 @@
+package dev.pando.sqlite.internal.jdbc;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.jdbc4.JDBC4ResultSet;
+
+/**
+ * Presents {@link Rows} as the driver presents a result that it streams. The current row is bound to the <i>echo</i>, a
+ * {@code SELECT} of parameters, so that the driver's own code converts and describes the values. This class adds what a
+ * parameter cannot carry: the columns' declarations, and the stored bytes of a text. One thread uses it at a time.
+ */
+@SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
+final class BufferedResult extends JDBC4ResultSet {
+    private final Rows rows;
+    private final Compiled echo;
+
+    /** The row that the echo returns. As in the driver, the first row can also be read before {@link #next}. */
+    private List<@Nullable Object> current;
+
+    /** @param echo compiled from {@link #echoOf} */
+    BufferedResult(Rows rows, Compiled echo) throws SQLException {
+        super(echo);
+        this.rows = rows;
+        this.echo = echo;
+        cols = rows.columns().stream().map(Rows.Column::name).toArray(String[]::new);
+        colsMeta = cols;
+        open = true;
+        emptyResultSet = rows.values().isEmpty();
+        current = rowAt(0);
+        echo.open(parameters(), 0);
+    }
+
+    static String echoOf(Rows rows) {
+        StringJoiner sql = new StringJoiner(", ", "SELECT ", "");
+        rows.columns().forEach(column -> sql.add("? AS \"" + column.name().replace("\"", "\"\"") + "\""));
+        return sql.toString();
+    }
+
+    Cursor cursor() {
+        return new Cursor() {
+            @Override
+            public ResultSet rows() {
+                return BufferedResult.this;
+            }
+
+            @Override
+            public boolean next() throws SQLException {
+                return BufferedResult.this.next();
+            }
+
+            @Override
+            public void close() throws SQLException {
+                echo.reset();
+            }
+        };
+    }
+
+    /** Like SQLite, returns nulls after the last row. */
+    private List<@Nullable Object> rowAt(int index) {
+        boolean exists = index < rows.values().size();
+        return exists
+                ? rows.values().get(index)
+                : Collections.<@Nullable Object>nCopies(rows.columns().size(), null);
+    }
+
+    private List<@Nullable Object> parameters() {
+        @Nullable Object[] values = current.toArray();
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] instanceof Rows.StoredText stored) {
+                values[i] = stored.text();
+            }
+        }
+        return Arrays.asList(values);
+    }
+
+    @Override
+    public boolean next() throws SQLException {
+        if (emptyResultSet || pastLastRow) {
+            return false;
+        }
+        lastCol = -1;
+        boolean isAtEnd = row == rows.values().size();
+        if (isAtEnd && rows.hasReachedMaxRows()) {
+            return false; // the driver stays on that row
+        }
+        if (row > 0) {
+            current = rowAt(row);
+            echo.restart(parameters());
+        }
+        if (isAtEnd) {
+            pastLastRow = true;
+            return false;
+        }
+        row++;
+        return true;
+    }
+
+    @Override
+    public byte @Nullable [] getBytes(int column) throws SQLException {
+        Object value = current.get(markCol(column));
+        return value instanceof Rows.StoredText stored ? stored.bytes().clone() : super.getBytes(column);
+    }
+
+    private Rows.Column columnAt(int column) throws SQLException {
+        return rows.columns().get(checkCol(column));
+    }
+
+    @Override
+    public String getTableName(int column) throws SQLException {
+        return columnAt(column).table();
+    }
+
+    @Override
+    public int isNullable(int column) throws SQLException {
+        return columnAt(column).nullability();
+    }
+
+    @Override
+    public boolean isAutoIncrement(int column) throws SQLException {
+        return columnAt(column).isAutoIncrement();
+    }
+
+    /** The driver derives a column's type and sign from this name and from the current value. */
+    @Override
+    public String getColumnTypeName(int column) throws SQLException {
+        String declared = columnAt(column).declaredType();
+        if (declared == null) {
+            return super.getColumnTypeName(column);
+        }
+        int end = declared.indexOf('(');
+        return (end < 0 ? declared : declared.substring(0, end)).toUpperCase(Locale.ENGLISH);
+    }
+
+    @Override
+    public int getPrecision(int column) throws SQLException {
+        String[] sizes = declaredSizes(column);
+        return sizes == null ? super.getPrecision(column) : Integer.parseInt(sizes[0].trim());
+    }
+
+    @Override
+    public int getScale(int column) throws SQLException {
+        String[] sizes = declaredSizes(column);
+        if (sizes == null) {
+            return super.getScale(column);
+        }
+        return sizes.length == 2 ? Integer.parseInt(sizes[1].trim()) : 0;
+    }
+
+    /** Returns the arguments of a declared type such as {@code DECIMAL(10, 2)}, or null if there are none. */
+    private String @Nullable [] declaredSizes(int column) throws SQLException {
+        String declared = columnAt(column).declaredType();
+        if (declared == null) {
+            return null;
+        }
+        int start = declared.indexOf('(');
+        int end = declared.indexOf(')', start);
+        return start < 0 || end < 0 ? null : declared.substring(start + 1, end).split(",", -1);
+    }
+}
