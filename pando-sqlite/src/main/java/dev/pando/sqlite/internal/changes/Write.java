@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings the bits of each {@link Setting} that was on
  * @param lastRowId {@code last_insert_rowid()} before the statement; null if the statement cannot read it
  * @param changedRows {@code changes()} after an insert, update or delete; otherwise 0
- * @param checksum null below protocol level 6, or if the leader could not find the changed rows
+ * @param checksum null below protocol level 6, or if the leader could not compute one that all members share
  */
 public record Write(
         String sql,

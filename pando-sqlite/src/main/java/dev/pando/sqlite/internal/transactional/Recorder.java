@@ -6,6 +6,7 @@ import dev.pando.service.store.Attempt;
 import dev.pando.sqlite.internal.changes.Changes;
 import dev.pando.sqlite.internal.changes.ChangesReader;
 import dev.pando.sqlite.internal.changes.Inputs;
+import dev.pando.sqlite.internal.changes.RowChecksum;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.changes.Write;
 import dev.pando.sqlite.internal.jdbc.Backend;
@@ -216,8 +217,10 @@ final class Recorder extends QueryBackend {
         if (engine.functions.hasReadClock() && dateMs != attempt.dateMs()) {
             inputs.recordDate(dateMs);
         }
-        changes.add(new Write(
-                sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows(), outcome.checksum()));
+        boolean omitsChecksum = !changes.isDated() && engine.isChecksumAmbiguous();
+        RowChecksum checksum = omitsChecksum ? null : outcome.checksum();
+        changes.add(
+                new Write(sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows(), checksum));
         if (sql.isDml()) {
             changedRows = outcome.changedRows();
         }

@@ -104,6 +104,8 @@ final class JdbcScript {
             CREATE VIRTUAL TABLE r USING rtree(id, a, b)
             INSERT INTO r VALUES (NULL, 0, #), (#, #, #)
             SELECT * FROM r
+            ALTER TABLE k RENAME TO k#; CREATE TABLE k (k PRIMARY KEY, v) WITHOUT ROWID
+            DELETE FROM k# WHERE k > #
             ANALYZE
             DELETE FROM sqlite_stat1
             REINDEX

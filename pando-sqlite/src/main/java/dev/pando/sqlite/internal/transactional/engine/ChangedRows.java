@@ -39,6 +39,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
     private long sumOfHashes;
     private long count;
     private boolean isSampled;
+    private boolean hasKeys;
     private boolean isListening;
 
     /** The schema before the running statement; null while no statement is being tracked. */
@@ -77,6 +78,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
         sumOfHashes = 0;
         count = 0;
         isSampled = false;
+        hasKeys = false;
         schema = isWanted ? facts : null;
         if (isWanted && !isListening) {
             link.connection.addUpdateListener(this);
@@ -111,6 +113,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
     /** Like {@link #onUpdate}, for a table without row ids. */
     void onKey(SQLiteUpdateListener.Type change, String name, List<@Nullable Object> key) {
         Table table = note(change, name, Objects.requireNonNull(schema));
+        hasKeys = true;
         long hash = table.hash;
         for (Object value : key) {
             hash = Hashes.add(hash, value);
@@ -177,6 +180,11 @@ public final class ChangedRows implements SQLiteUpdateListener {
 
     boolean isSampled() {
         return isSampled;
+    }
+
+    /** Returns whether the statement has changed a table without row ids. */
+    boolean hasKeys() {
+        return hasKeys;
     }
 
     long sumOfHashes() {

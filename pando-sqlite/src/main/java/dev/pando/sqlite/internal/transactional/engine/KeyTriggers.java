@@ -6,10 +6,10 @@ import dev.pando.sqlite.internal.sql.SqlText;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteUpdateListener;
 
@@ -30,10 +30,10 @@ final class KeyTriggers {
     /** The driver allows a function 100 arguments. A table with a longer key has no triggers. */
     private static final int MAX_KEY_COLUMNS = 98;
 
-    private static final String CANDIDATES = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage > 0"
+    static final String CANDIDATES = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage > 0"
             + " AND sql LIKE '%without%rowid%' AND name NOT GLOB 'pando_*'";
     private static final String EXISTING =
-            "SELECT name FROM sqlite_temp_schema WHERE type = 'trigger' AND name GLOB '" + PREFIX + "*'";
+            "SELECT name, sql FROM sqlite_temp_schema WHERE type = 'trigger' AND name GLOB '" + PREFIX + "*'";
 
     private final Link link;
 
@@ -42,6 +42,13 @@ final class KeyTriggers {
 
     /** Both names are quoted. */
     record KeyColumn(String name, String collation) {}
+
+    /** @param sql the definition as SQLite stores it, which is without the word {@code TEMP} */
+    private record Trigger(String name, String sql) {
+        String creation() {
+            return "CREATE TEMP" + sql.substring("CREATE".length());
+        }
+    }
 
     KeyTriggers(Link link, ChangedRows changed) {
         this.link = link;
@@ -77,7 +84,7 @@ final class KeyTriggers {
         if (matched == facts) {
             return true;
         }
-        Map<String, String> missing = new TreeMap<>();
+        Set<Trigger> missing = new LinkedHashSet<>();
         for (String table : link.query(CANDIDATES, row -> row.getString(1))) {
             // A trigger on a shadow table of FTS5 crashes SQLite.
             if (facts.shadowSuffixOf(table.toUpperCase(Locale.ROOT)) == null) {
@@ -86,13 +93,14 @@ final class KeyTriggers {
             }
         }
         List<String> statements = new ArrayList<>();
-        for (String existing : link.query(EXISTING, row -> row.getString(1))) {
-            String wanted = missing.remove(existing);
-            if (wanted == null) { // its table was renamed
-                statements.add(dropOf(existing));
+        for (Trigger existing : link.query(EXISTING, row -> new Trigger(row.getString(1), row.getString(2)))) {
+            // A trigger follows its table through a rename, so its name alone does not identify it.
+            boolean isWanted = missing.remove(existing);
+            if (!isWanted) {
+                statements.add(dropOf(existing.name));
             }
         }
-        statements.addAll(missing.values());
+        missing.forEach(trigger -> statements.add(trigger.creation()));
         if (!mayChange && !statements.isEmpty()) {
             return false;
         }
@@ -120,7 +128,7 @@ final class KeyTriggers {
         }
     }
 
-    private static void addTriggers(String table, List<String> key, Map<String, String> byName) {
+    private static void addTriggers(String table, List<String> key, Set<Trigger> triggers) {
         if (key.isEmpty() || key.size() > MAX_KEY_COLUMNS) {
             return;
         }
@@ -128,9 +136,9 @@ final class KeyTriggers {
             String name = PREFIX + change + " " + table;
             String row = change == SQLiteUpdateListener.Type.DELETE ? ", old." : ", new.";
             String arguments = "'" + change + "', '" + table.replace("'", "''") + "'" + row + String.join(row, key);
-            String definition = "CREATE TEMP TRIGGER %s AFTER %s ON main.%s BEGIN SELECT %s(%s); END";
-            byName.put(
-                    name, definition.formatted(SqlText.quote(name), change, SqlText.quote(table), FUNCTION, arguments));
+            String definition = "CREATE TRIGGER %s AFTER %s ON main.%s BEGIN SELECT %s(%s); END";
+            String sql = definition.formatted(SqlText.quote(name), change, SqlText.quote(table), FUNCTION, arguments);
+            triggers.add(new Trigger(name, sql));
         }
     }
 }

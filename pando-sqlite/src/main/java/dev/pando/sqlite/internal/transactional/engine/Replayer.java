@@ -41,7 +41,7 @@ public final class Replayer {
             if (leader == null) {
                 replayUnchecked(write, dateMs);
             } else {
-                replayChecked(write, dateMs, leader);
+                replayChecked(write, dateMs, leader, changes.isDated());
             }
         }
         engine.fullText.flushBefore(null);
@@ -60,7 +60,7 @@ public final class Replayer {
         }
     }
 
-    private void replayChecked(Write write, long dateMs, SqlCode leader) {
+    private void replayChecked(Write write, long dateMs, SqlCode leader, boolean isDated) {
         RowChecksum expected = write.checksum();
         // Finding the rows of a bulk write takes several times as long as writing them, and the same code cannot
         // differ.
@@ -78,9 +78,21 @@ public final class Replayer {
             String difference = "changes " + outcome.changedRows() + " rows instead of " + write.changedRows();
             throw mismatch(write, leader, difference, null);
         }
-        if (isCompared && !Objects.equals(expected, outcome.checksum())) {
+        boolean differs = isCompared && !Objects.equals(expected, outcome.checksum());
+        if (differs && (isDated || !mayStemFromReusedName(leader))) {
             throw mismatch(write, leader, "gives other rows", null);
         }
+    }
+
+    /**
+     * Returns whether {@link ReusedNames} explain another checksum of the write that has just run. The schema alone is
+     * weak evidence, so it suffices only if the leader's code cannot have computed other rows.
+     */
+    private boolean mayStemFromReusedName(SqlCode leader) {
+        if (engine.isChecksumAmbiguous()) {
+            return true;
+        }
+        return engine.changed.hasKeys() && leader.isSameAs(engine.code) && engine.reusedNames.schemaAllowsReuse();
     }
 
     private WriteEngine.Outcome run(Write write, long dateMs, WriteEngine.Purpose purpose) throws SQLException {

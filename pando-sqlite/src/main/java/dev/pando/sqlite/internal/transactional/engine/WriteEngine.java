@@ -38,6 +38,7 @@ public final class WriteEngine {
     public final SqlCode code;
 
     final FullTextBuffers fullText;
+    final ReusedNames reusedNames;
 
     private final DatabaseOptions options;
     private final MathFunctions math;
@@ -89,6 +90,7 @@ public final class WriteEngine {
         fullText = new FullTextBuffers(link, scratch);
         changed = new ChangedRows(link);
         checksums = new RowChecksums(link, pool, changed);
+        reusedNames = new ReusedNames(link);
         replayer = new Replayer(this);
         link.onRollback(() -> isInTransaction = false);
         resetSettings();
@@ -221,6 +223,11 @@ public final class WriteEngine {
         }
     }
 
+    /** Returns whether a member of release 0.7 may compute another checksum for the write that has just run. */
+    public boolean isChecksumAmbiguous() {
+        return changed.hasKeys() && reusedNames.hasSeenReuse();
+    }
+
     /** Returns false while the engine runs its own statements around a write, which must always finish. */
     public boolean isInterruptible() {
         return isInterruptible;
@@ -239,6 +246,7 @@ public final class WriteEngine {
             keyTriggers.dropAll(); // SQLite confuses their table with a temporary one of the same name
         }
         String newestTable = hasChecksum && sql.copiesIntoNewTable() ? checksums.newestTable() : null;
+        List<String> namesBefore = sql.hasVerb("ALTER") ? reusedNames.currentNames() : null;
         math.use(facts, sql);
         Rows rows;
         long changedRows;
@@ -253,6 +261,9 @@ public final class WriteEngine {
             schema.written(sql, facts);
         }
         SchemaFacts after = schema.facts();
+        if (namesBefore != null) {
+            reusedNames.afterAlter(namesBefore);
+        }
         return new Outcome(rows, changedRows, hasChecksum ? checksumOf(sql, after, newestTable) : null);
     }
 
