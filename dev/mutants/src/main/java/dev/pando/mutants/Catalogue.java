@@ -43,6 +43,7 @@ final class Catalogue {
                     CheckpointMutants.ALL,
                     RecordedSqlMutants.ALL,
                     CheckedEffectMutants.ALL,
+                    SqlFidelityMutants.ALL,
                     DriverMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
