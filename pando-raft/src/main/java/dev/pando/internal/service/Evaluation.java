@@ -2,6 +2,7 @@ package dev.pando.internal.service;
 
 import dev.pando.NotDoneException;
 import dev.pando.Status.Failure;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** What the leader provides to an {@link Evaluator} for one batch. Used on the state machine loop. */
@@ -23,6 +24,14 @@ public interface Evaluation {
 
     /** Returns the protocol level of the last applied configuration. No later batch has a lower one. */
     int protocolLevel();
+
+    /**
+     * Returns the attendance from when the batch was formed. After this call, a change of the attendance makes another
+     * batch due. An evaluation outside a cluster has no members.
+     */
+    default Attendance watchAttendance() {
+        return new Attendance(Map.of());
+    }
 
     /** Returns the leader's time since the epoch. */
     long dateMs();

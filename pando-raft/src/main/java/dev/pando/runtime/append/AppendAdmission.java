@@ -75,7 +75,8 @@ final class AppendAdmission implements EvaluationQueue.Admission {
             SessionTable appliedSessions,
             CommandValidator validator,
             SeedWriteGate seedGate,
-            @Nullable EffectSource effects) {
+            @Nullable EffectSource effects,
+            AttendanceWatch attendance) {
         this.node = node;
         this.closer = new SessionCloser(node);
         this.appliedSessions = appliedSessions;
@@ -83,7 +84,7 @@ final class AppendAdmission implements EvaluationQueue.Admission {
         this.seedGate = seedGate;
         this.evaluations = effects == null || validator.evaluated().isEmpty()
                 ? null
-                : new EvaluationQueue(node, this, validator.evaluated(), effects);
+                : new EvaluationQueue(node, this, validator.evaluated(), effects, attendance);
     }
 
     void propose(ReceivedAppend request) {

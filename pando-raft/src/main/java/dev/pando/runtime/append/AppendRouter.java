@@ -65,7 +65,8 @@ public final class AppendRouter {
         this.sessions = sessions;
         this.memberSession = memberSession;
         this.results = results;
-        this.admission = new AppendAdmission(node, sessions, validator, seedGate, effects);
+        this.admission =
+                new AppendAdmission(node, sessions, validator, seedGate, effects, new AttendanceWatch(node, peers));
         this.evaluations = admission.evaluations();
         this.groupCommit = new GroupCommit(node.loop(), syncNanos);
         this.validator = validator;
@@ -325,7 +326,9 @@ public final class AppendRouter {
 
     public void tick() {
         admission.tick();
-        advanceEvaluations();
+        if (evaluations != null) {
+            evaluations.tick();
+        }
         held.tick();
         inTransit.tick(isLinkToLeaderBusy());
     }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.internal.service.Attendance;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.transport.Packet;
@@ -7,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,12 @@ public final class EvaluationBatch {
     public int decidedCommands;
 
     public int evaluatedCommands;
+
+    /** Null until the batch is filled. */
+    @Nullable Attendance attendance;
+
+    /** Whether a state machine has asked for the {@link #attendance}. */
+    boolean isAttendanceUsed;
 
     private volatile boolean isCancelled;
 
@@ -75,5 +83,11 @@ public final class EvaluationBatch {
     /** Returns whether the leadership has ended, so that no result will be appended. Called by any thread. */
     public boolean isCancelled() {
         return isCancelled;
+    }
+
+    /** See {@link Evaluation#watchAttendance}. */
+    public Attendance useAttendance() {
+        isAttendanceUsed = true;
+        return Objects.requireNonNull(attendance);
     }
 }

@@ -35,6 +35,7 @@ final class EvaluationQueue {
     private final Admission admission;
     private final EvaluatedMachines machines;
     private final EffectSource source;
+    private final AttendanceWatch attendance;
     private final SessionLines lines;
     private final ReturningCallers returning;
     private final BacklogSweep sweep = new BacklogSweep();
@@ -72,7 +73,13 @@ final class EvaluationQueue {
         boolean append(@Nullable Session session, int machine, List<byte[]> payloads);
     }
 
-    EvaluationQueue(NodeContext node, Admission admission, EvaluatedMachines machines, EffectSource source) {
+    EvaluationQueue(
+            NodeContext node,
+            Admission admission,
+            EvaluatedMachines machines,
+            EffectSource source,
+            AttendanceWatch attendance) {
+        this.attendance = attendance;
         this.node = node;
         this.admission = admission;
         this.machines = machines;
@@ -147,6 +154,17 @@ final class EvaluationQueue {
         }
     }
 
+    void tick() {
+        if (!admission.isAccepting()) {
+            return;
+        }
+        boolean hasAttendanceChanged = attendance.takeChange();
+        if (hasAttendanceChanged) {
+            machines.makeAllDue();
+        }
+        advance();
+    }
+
     /** Takes the next step, if one is possible. Also called on each tick and after each commit. */
     void advance() {
         if (!admission.isAccepting()) {
@@ -193,6 +211,7 @@ final class EvaluationQueue {
     }
 
     private void fill(EvaluationBatch next) {
+        next.attendance = attendance.current();
         for (int machine : machines.due(admission::mayEvaluate)) {
             next.machines.put(machine, machines.basisOf(machine));
         }
@@ -322,6 +341,9 @@ final class EvaluationQueue {
         }
         evaluated.dueMs.forEach((machine, dueMs) ->
                 machines.evaluated(machine, Objects.requireNonNull(evaluated.machines.get(machine)), dueMs));
+        if (evaluated.isAttendanceUsed) {
+            attendance.onUsed(Objects.requireNonNull(evaluated.attendance));
+        }
         isEvaluated = true;
         int commands = evaluated.commands.size();
         boolean wasFull = commands >= MAX_BATCH_COMMANDS || evaluated.decidedCommands < commands;

@@ -205,7 +205,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             return handler(target, caller, client, checked, () -> share.add(Resource.CHANNELS, -1));
         }
         Runnable onClosed = caller.member() == null ? () -> {} : recordOptions(target, hello);
-        target.loop().execute(() -> router.opened(caller, connection));
+        target.loop().execute(() -> router.opened(caller, hello.address(), connection));
         Receiver trusted = (group, packet) -> router.received(connection, caller, group, packet);
         return handler(target, caller, connection, trusted, onClosed);
     }

@@ -72,9 +72,11 @@ final class PacketRouter {
         this.openRequests = new OpenClientRequests(node, access, gate, queries, tails, components.exports);
     }
 
-    void opened(RemotePrincipal caller, Connection connection) {
+    /** @param address the caller's own address, from its handshake */
+    void opened(RemotePrincipal caller, String address, Connection connection) {
         MemberId member = caller.member();
         if (member != null) {
+            components.peers.addressStated(member, address);
             components.peers.inboundOpened(member, caller.process(), caller.level(), connection);
             if (caller.level() < FeatureLevel.MACHINE_REGISTRATIONS) {
                 components.registrations.update(member, null);

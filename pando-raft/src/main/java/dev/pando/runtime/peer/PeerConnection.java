@@ -34,6 +34,7 @@ final class PeerConnection implements ConnectionHandler {
     private final RttEstimator roundTrip;
     private final HeartbeatBypass bypass;
     private final StallDetector stalls;
+    private final DownDetector down = new DownDetector();
     private final LogThrottle throttle;
 
     private @Nullable Connection connection;
@@ -58,8 +59,10 @@ final class PeerConnection implements ConnectionHandler {
     /** The largest payload that the latest connection carried. Only an older member states less than the maximum. */
     private int maxEntryBytes = LogEntry.MAX_PAYLOAD_BYTES;
 
-    /** The address of the last attempt. */
+    /** The address of the last attempt, and when that attempt began. */
     private String dialledAddress = "";
+
+    private long dialledNanos;
 
     /** The address that the peer has reportedly moved to; null if there is none. */
     private @Nullable String reportedAddress;
@@ -163,6 +166,7 @@ final class PeerConnection implements ConnectionHandler {
             List<String> hints = hints();
             int position = attempts++ % (2 * hints.size() + 1);
             dialledAddress = position % 2 == 0 ? server.address() : hints.get(position / 2);
+            dialledNanos = node.loop().nanoTime();
             connection = peers.connector.connect(server.id(), dialledAddress, this);
         }
     }
@@ -223,6 +227,7 @@ final class PeerConnection implements ConnectionHandler {
      * @param process the member's incarnation
      */
     void onInboundOpened(long process) {
+        down.onConnected();
         if (open) {
             if (leadsTo(process) && stalls.isSilent()) {
                 replaceUnlessBusy();
@@ -246,7 +251,23 @@ final class PeerConnection implements ConnectionHandler {
 
     /** Skips the back-off to find out whether the leader is down, because its connection to this member has closed. */
     void onInboundClosed() {
-        if (retryTimer != null && isLeader()) {
+        if (isLeader()) {
+            skipBackoff();
+        }
+    }
+
+    boolean isDown() {
+        return down.isDownIn(node.term());
+    }
+
+    void recheckIfDown() {
+        if (down.wasDownBefore(node.term())) {
+            skipBackoff();
+        }
+    }
+
+    private void skipBackoff() {
+        if (retryTimer != null) {
             retryTimer.cancel();
             attempts = 0;
             connect();
@@ -311,6 +332,7 @@ final class PeerConnection implements ConnectionHandler {
             return; // replaced by reconnect()
         }
         hasOpened = true;
+        down.onConnected();
         openedNanos = node.loop().nanoTime();
         if (welcome.level() < peers.clusterLevel()) {
             opened.close(); // the level was raised during the handshake
@@ -384,6 +406,9 @@ final class PeerConnection implements ConnectionHandler {
         }
         boolean isSuspect = !hasOpened && suggestsDown(reason) && peers.inbound.from(server.id()) == null;
         retryTimer = node.loop().schedule(isRedialUrgent() ? 0 : backoff.nextDelayNanos(), this::retry);
+        if (isSuspect) {
+            down.onFailedAttempt(node.loop().nanoTime() - dialledNanos, node.term());
+        }
         if (isSuspect && isLeader()) {
             suspectLeader(reason);
         }

@@ -36,6 +36,7 @@ public final class PeerConnections implements PeerLinks {
     private final CommitIndexCoalescer commitUpdates;
     private final Map<MemberId, PeerConnection> outbound = new TreeMap<>();
     private final Map<MemberId, TransitMonitor> transits = new TreeMap<>();
+    private final Map<MemberId, String> statedAddresses = new TreeMap<>();
 
     /** The connections with packets buffered since the last {@link #flush}. */
     private final List<Connection> buffered = new ArrayList<>();
@@ -124,6 +125,7 @@ public final class PeerConnections implements PeerLinks {
                 peer.connect();
             }
         }
+        statedAddresses.keySet().removeIf(member -> !outbound.containsKey(member) && inbound.from(member) == null);
         reportOlderMember();
     }
 
@@ -311,6 +313,21 @@ public final class PeerConnections implements PeerLinks {
         return peer != null && peer.isOpen();
     }
 
+    public boolean isOpenEitherWay(MemberId member) {
+        return isOpen(member) || inbound.from(member) != null;
+    }
+
+    /** Returns whether a member's process seems to have ended. See {@link DownDetector}. */
+    public boolean isDown(MemberId member) {
+        PeerConnection peer = outbound.get(member);
+        return peer != null && peer.isDown();
+    }
+
+    /** Skips the back-off for the members that were down in an earlier term, to find out whether they still are. */
+    public void recheckDownMembers() {
+        outbound.values().forEach(PeerConnection::recheckIfDown);
+    }
+
     /** Returns the connection that this member opened to another, if it is open. */
     public @Nullable Connection openConnection(MemberId member) {
         PeerConnection peer = outbound.get(member);
@@ -352,6 +369,18 @@ public final class PeerConnections implements PeerLinks {
             peer.reportedAt(server.address());
         }
         return peer != null;
+    }
+
+    /** Records the address in a member's handshake, which is empty if the member states none. */
+    public void addressStated(MemberId member, String address) {
+        if (!address.isEmpty()) {
+            statedAddresses.put(member, address);
+        }
+    }
+
+    /** Returns the address that a member has last stated, or else the listed one. They differ just after a move. */
+    public String statedAddress(Server server) {
+        return statedAddresses.getOrDefault(server.id(), server.address());
     }
 
     /** Sends to all connected members except one. */

@@ -103,6 +103,7 @@ final class PeerConnectionsTest {
         InvocationHandler node = (proxy, method, arguments) -> switch (method.getName()) {
             case "loop" -> loop;
             case "self" -> SELF;
+            case "term" -> 1L;
             case "group" -> 0L;
             case "core" -> new RaftCore(CoreOptions.DEFAULT, 0, SELF, HardState.INITIAL, StoredLog.EMPTY, 1);
             case "log" -> new MemberLogger(0);

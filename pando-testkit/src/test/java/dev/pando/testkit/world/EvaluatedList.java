@@ -49,6 +49,7 @@ public final class EvaluatedList {
 
     private final Map<String, Runnable> firstRuns = new HashMap<>();
     private Runnable eachRun = () -> {};
+    private Consumer<Evaluation> eachBatch = batch -> {};
     private boolean doMigrationsFail;
     private boolean hasCostlyReplay;
     private Evaluation latestBatch;
@@ -68,6 +69,10 @@ public final class EvaluatedList {
 
     public void duringEachRun(Runnable action) {
         eachRun = action;
+    }
+
+    public void beforeEachBatch(Consumer<Evaluation> action) {
+        eachBatch = action;
     }
 
     /** Called during a run. */
@@ -122,6 +127,7 @@ public final class EvaluatedList {
         public boolean begin(Evaluation next) {
             batch = next;
             latestBatch = next;
+            eachBatch.accept(next);
             evaluated = new ArrayList<>(applied);
             if (readyVersion() < batch.basis().agreedVersion() && !doMigrationsFail) {
                 batch.addEffect(run(MIGRATION, Evaluation.NO_TIMEOUT));

@@ -7,6 +7,7 @@ import dev.pando.internal.call.MachineCall;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.TaskAbandoned;
+import dev.pando.internal.service.Attendance;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.append.EffectSource;
@@ -283,6 +284,11 @@ public final class BatchEvaluator implements EffectSource {
         @Override
         public int protocolLevel() {
             return machines.configuration().level();
+        }
+
+        @Override
+        public Attendance watchAttendance() {
+            return batch.useAttendance();
         }
 
         @Override

@@ -1,0 +1,72 @@
+package dev.pando.runtime.append;
+
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.internal.service.Attendance;
+import dev.pando.internal.service.Attendance.Presence;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.PeerConnections;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the leader's {@link Attendance} to its batches, and notices when it differs from the one that a batch has
+ * used. A leader whose state machines never use it gets no further batches. Runs on the node's loop.
+ */
+final class AttendanceWatch {
+    private final NodeContext node;
+    private final PeerConnections peers;
+
+    /** The attendance that a batch has used last; null if none has, or if a change has been reported since. */
+    private @Nullable Attendance used;
+
+    /** The last term in which a batch has used the attendance. */
+    private long usedTerm;
+
+    AttendanceWatch(NodeContext node, PeerConnections peers) {
+        this.node = node;
+        this.peers = peers;
+    }
+
+    Attendance current() {
+        Map<String, Presence> members = new HashMap<>();
+        for (Server server : node.core().acquaintances()) {
+            Presence presence = presenceOf(server.id());
+            members.merge(server.address(), presence, AttendanceWatch::morePresent);
+            members.merge(peers.statedAddress(server), presence, AttendanceWatch::morePresent);
+        }
+        members.put(node.advertised(), Presence.RESPONSIVE);
+        return new Attendance(members);
+    }
+
+    /** A member that has moved, or that replaces another one, may share its address with a member that is gone. */
+    private static Presence morePresent(Presence one, Presence other) {
+        return one == Presence.RESPONSIVE || other == Presence.GONE ? one : other;
+    }
+
+    private Presence presenceOf(MemberId member) {
+        if (peers.isDown(member)) {
+            return Presence.GONE;
+        }
+        // A new leader counts every member as responsive for its first election timeout.
+        return peers.isOpenEitherWay(member) && node.isResponsive(member) ? Presence.RESPONSIVE : Presence.UNRESPONSIVE;
+    }
+
+    void onUsed(Attendance attendance) {
+        used = attendance;
+        if (usedTerm != node.term()) {
+            usedTerm = node.term();
+            peers.recheckDownMembers();
+        }
+    }
+
+    /** Returns whether the attendance has changed since a batch used it. Reports each change once. */
+    boolean takeChange() {
+        if (used == null || used.equals(current())) {
+            return false;
+        }
+        used = null;
+        return true;
+    }
+}
