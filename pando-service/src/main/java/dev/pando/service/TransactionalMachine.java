@@ -123,6 +123,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         for (byte[] changes : store.upkeep(basis.maxEffectBytes() - Effect.MAX_OVERHEAD_BYTES)) {
             next.addOwn(Effect.UPKEEP, changes);
         }
+        next.reviewLock(store);
         agenda.beginBatch(next);
         deadlines.beginBatch(next);
         return true;

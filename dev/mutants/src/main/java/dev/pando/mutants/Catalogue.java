@@ -45,6 +45,7 @@ final class Catalogue {
                     CheckedEffectMutants.ALL,
                     SqlFidelityMutants.ALL,
                     DriverMutants.ALL,
+                    DeadOwnerMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
                     GroupClientMutants.ALL,

@@ -50,16 +50,28 @@ public final class TransactionBatch {
         return new HandlerRun(leader, timeoutNanos, version, session);
     }
 
+    /** Lets a store with a write lock act on the members that are gone, before any handler asks for its turn. */
+    public void reviewLock(EffectStore<?, ?> store) {
+        if (store instanceof SharedStore shared) {
+            addLockChanges(shared.beginEvaluation(
+                    leader.watchAttendance(), leader.basis().timeMs()));
+        }
+    }
+
     /** Requests a turn for a handler of a store, and returns {@link SharedStore.Admission#waitMs}. */
     public long requestTurn(EffectStore<?, ?> store, long session) {
         if (!(store instanceof SharedStore shared)) {
             return 0;
         }
         SharedStore.Admission admission = shared.admit(session, leader.basis().timeMs());
-        if (admission.changes().length > 0) {
-            addOwn(Effect.LOCK, admission.changes());
-        }
+        addLockChanges(admission.changes());
         return admission.waitMs();
+    }
+
+    private void addLockChanges(byte[] changes) {
+        if (changes.length > 0) {
+            addOwn(Effect.LOCK, changes);
+        }
     }
 
     /** Adds changes that the store has made without a handler. */

@@ -1,5 +1,6 @@
 package dev.pando.service.store;
 
+import dev.pando.internal.service.Attendance;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,13 @@ public interface SharedStore {
      * @param waiting the number of members, and of callers of commands, that wait for it
      */
     record LockStatus(String holder, long heldMs, int waiting) {}
+
+    /**
+     * Begins the leader's evaluation of a batch, which takes the lock from members that are gone.
+     *
+     * @return the changes of the lock; empty if there are none
+     */
+    byte[] beginEvaluation(Attendance members, long timeMs);
 
     /** Like {@link EffectStore#evaluate}, for a {@link Request}. */
     Evaluated evaluateOwn(Attempt attempt, Command<?> request, long timeMs);

@@ -138,6 +138,7 @@ public final class EmbeddedMember {
         Member member = ShutdownInterrupt.during(() -> options.start(raft, url.directory()));
         try {
             member.awaitReady(raft.joinTimeout());
+            EarlierRuns.unlock(member, this::latestStore);
             Database database = new Database(member, this::latestStore, url.database(), raft.maxEntryBytes(), lease);
             Thread hook = new Thread(() -> stopAfterPool(member, database), "pando-jdbc-shutdown");
             if (framework == null) {

@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.store;
 
 import dev.pando.CommandRejectedException;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.internal.service.Attendance;
 import dev.pando.service.Command;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
@@ -10,25 +11,32 @@ import dev.pando.sqlite.internal.changes.ChangesReader;
 import dev.pando.sqlite.internal.changes.DriverChanges;
 import java.sql.Connection;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader's decisions in one batch: who gets the write lock, which commits are accepted, and when the service's
  * handlers run. Used on the state machine thread.
  */
 final class Decisions {
+    private static final Logger log = LoggerFactory.getLogger(Decisions.class);
+
     private static final byte[] NO_CHANGES = {};
+    private static final String NO_SENDER = "";
 
     private final SharedWriter writer;
     private final boolean handlersHaveForeignKeys;
+    private final Attendance members;
 
     /** The latest state, including the commits of the batch so far. A handler's changes count as one. */
     private Head head;
 
     private WriteLock lock;
 
-    Decisions(SharedWriter writer, boolean handlersHaveForeignKeys, Head head, WriteLock lock) {
+    Decisions(SharedWriter writer, boolean handlersHaveForeignKeys, Attendance members, Head head, WriteLock lock) {
         this.writer = writer;
         this.handlersHaveForeignKeys = handlersHaveForeignKeys;
+        this.members = members;
         this.head = head;
         this.lock = lock;
     }
@@ -37,16 +45,32 @@ final class Decisions {
         return lock;
     }
 
+    /** Returns the changes of the lock. */
+    byte[] removeDeadOwners(long nowMs) {
+        WriteLock next = withoutAbsent(lock, NO_SENDER, nowMs);
+        if (!next.holder().equals(lock.holder())) {
+            log.info("Taking the write lock from {}, which is down or no longer a member.", lock.holdingMember());
+        }
+        return changeLock(next, null).changes();
+    }
+
+    private WriteLock withoutAbsent(WriteLock next, String sender, long nowMs) {
+        return DeadOwners.withoutAbsent(lock, next, sender, members, nowMs);
+    }
+
     SharedStore.Evaluated decide(Attempt attempt, Command<?> request, long nowMs) {
         requireLevel(attempt);
         if (request instanceof DriverService.Commit commit) {
             return commit(attempt, commit, nowMs);
         }
         if (request instanceof DriverService.Lock wanted) {
-            WriteLock next = lock.requestedBy(new WriteLock.Request(wanted.owner(), wanted.leaseMs()), nowMs);
+            WriteLock requested = DeadOwners.withoutEarlierRuns(lock, wanted.owner(), nowMs)
+                    .requestedBy(new WriteLock.Request(wanted.owner(), wanted.leaseMs()), nowMs);
+            WriteLock next = withoutAbsent(requested, wanted.owner(), nowMs);
             return changeLock(next, new DriverService.Turn(next.holder(), next.expiresMs() - nowMs));
         }
-        return changeLock(lock.without(((DriverService.Unlock) request).owner(), nowMs), null);
+        WriteLock released = lock.without(((DriverService.Unlock) request).owner(), nowMs);
+        return changeLock(withoutAbsent(released, NO_SENDER, nowMs), null);
     }
 
     private static void requireLevel(Attempt attempt) {
@@ -70,12 +94,13 @@ final class Decisions {
         }
         long appliedMs = nowMs + commit.replayMs(); // the next lease must not pass while the members apply this commit
         WriteLock.Request request = new WriteLock.Request(commit.owner(), commit.leaseMs());
-        WriteLock next =
+        WriteLock wanted =
                 switch (commit.afterwards()) {
                     case RELEASE -> lock.without(commit.owner(), appliedMs);
                     case KEEP -> lock.requestedBy(request, appliedMs);
                     case PASS -> lock.without(commit.owner(), appliedMs).requestedBy(request, appliedMs);
                 };
+        WriteLock next = withoutAbsent(wanted, commit.owner(), appliedMs);
         if (commit.changes().length == 0) {
             return changeLock(next, true);
         }
@@ -102,8 +127,8 @@ final class Decisions {
         if (lock.isOpenToHandlers() && !fitsBatch(handlersHaveForeignKeys)) {
             return new SharedStore.Admission(1, NO_CHANGES);
         }
-        byte[] changes =
-                changeLock(lock.requestedByHandler(session, nowMs), null).changes();
+        WriteLock next = withoutAbsent(lock.requestedByHandler(session, nowMs), NO_SENDER, nowMs);
+        byte[] changes = changeLock(next, null).changes();
         boolean mayRun = lock.isOpenToHandlers() && fitsBatch(handlersHaveForeignKeys);
         return new SharedStore.Admission(mayRun ? 0 : Math.max(1, lock.expiresMs() - nowMs), changes);
     }

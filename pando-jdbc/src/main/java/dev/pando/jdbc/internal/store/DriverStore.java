@@ -4,6 +4,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.service.AbandonableRun;
+import dev.pando.internal.service.Attendance;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
@@ -122,11 +123,14 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     // Evaluating
 
+    @Override
+    public byte[] beginEvaluation(Attendance members, long timeMs) {
+        decisions = new Decisions(writer, handlersHaveForeignKeys, members, head, lock);
+        return decisions.removeDeadOwners(timeMs);
+    }
+
     private Decisions decisions() {
-        if (decisions == null) {
-            decisions = new Decisions(writer, handlersHaveForeignKeys, head, lock);
-        }
-        return decisions;
+        return Objects.requireNonNull(decisions);
     }
 
     @Override

@@ -68,7 +68,7 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
 
     /** Returns the address of the member whose transaction has the lock, or an empty string. */
     public String holdingMember() {
-        return isOpenToHandlers() ? "" : holder().split(" ", 2)[0];
+        return isOpenToHandlers() ? "" : DeadOwners.addressOf(holder());
     }
 
     /**
