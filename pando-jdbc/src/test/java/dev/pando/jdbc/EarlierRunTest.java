@@ -27,7 +27,8 @@ final class EarlierRunTest {
             rows(db, "CREATE TABLE t (v)");
             String earlier = member.self().address() + " earlier";
             DriverService.Lock request = new DriverService.Lock(earlier, TimeUnit.MINUTES.toMillis(10));
-            assertThat(PandoDriver.service().of(member).submit(request).holder()).isEqualTo(earlier);
+            assertThat(PandoDriver.service().of(member).submit(request).holder())
+                    .isEqualTo(earlier);
 
             assertThat(rows(db, "INSERT INTO t VALUES (1)", "SELECT v FROM t")).isEqualTo("1");
         } finally {
