@@ -107,7 +107,7 @@ public final class PandoDriver implements Driver {
             return null;
         }
         Properties given = Objects.requireNonNullElse(properties, new Properties());
-        return onMember(url, given, (member, parsed) -> member.open(parsed).connect(parsed.connection()));
+        return onMember(url, given, (member, parsed) -> member.connect(parsed));
     }
 
     private interface Work<T> {

@@ -11,14 +11,24 @@ import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The member of one data directory. The first connection starts it, and later ones share it. Thread-safe. */
+/**
+ * The member of one data directory. The first connection starts it, and later ones share it. Thread-safe.
+ *
+ * <p>The JVM runs its shutdown hooks concurrently, and does not show whether the application's own have ended. This
+ * class therefore stops the member as soon as it has no connection, and a later connection starts it again. The JVM then
+ * ends with that member running, which loses nothing.
+ */
 public final class EmbeddedMember {
     /** How long the JVM's shutdown waits for a pool to close its connections. */
     private static final Duration POOL_TIMEOUT = Duration.ofSeconds(10);
@@ -36,7 +46,15 @@ public final class EmbeddedMember {
     /** Whether a connection must not start the member, because it would lack the application's options. Guarded. */
     private boolean isOwned;
 
-    private record Running(DriverUrl url, Member member, Database database, Thread shutdownHook) {}
+    /** The member that the JVM's shutdown has stopped; null if there is none. Guarded. */
+    private @Nullable Running stoppedAtExit;
+
+    /** Counts the connections that were opened. Changed under the mutex. */
+    private final AtomicLong connects = new AtomicLong();
+
+    /** @param own the application's options; null if a connection has started the member */
+    private record Running(
+            DriverUrl url, @Nullable RaftOptions own, Member member, Database database, Thread shutdownHook) {}
 
     private EmbeddedMember() {}
 
@@ -64,12 +82,27 @@ public final class EmbeddedMember {
         store = opened;
     }
 
+    /** Opens a connection. The JVM's shutdown cannot stop the member between its start and that connection. */
+    public Connection connect(DriverUrl url) throws InterruptedException, SQLException {
+        mutex.lockInterruptibly();
+        try {
+            Connection connection = open(url).connect(url.connection());
+            connects.incrementAndGet();
+            return connection;
+        } finally {
+            mutex.unlock();
+        }
+    }
+
     /** Starts the member unless it is running, and returns its database. */
-    public Database open(DriverUrl url) throws InterruptedException {
+    private Database open(DriverUrl url) throws InterruptedException {
         Running current;
         mutex.lockInterruptibly();
         try {
             current = running;
+            if (stoppedAtExit != null) {
+                current = restart(stoppedAtExit.url, stoppedAtExit.own, /* framework= */ null);
+            }
             if (isOwned && (current == null || current.member.closed().isDone())) {
                 throw new IllegalStateException("The member in " + url.directory() + " has stopped. It had the"
                         + " application's own options, so only PandoDriver.start() can start it again.");
@@ -135,17 +168,19 @@ public final class EmbeddedMember {
         MemberOptions options = new MemberOptions(values);
         Duration lease = options.lease();
         RaftOptions raft = withService(options.applyTo(own == null ? Raft.options() : own, url.directory()), url);
-        Member member = ShutdownInterrupt.during(() -> options.start(raft, url.directory()));
+        Supplier<Member> start = () -> options.start(raft, url.directory());
+        Member member = isExiting() ? start.get() : ShutdownInterrupt.during(start);
         try {
             member.awaitReady(raft.joinTimeout());
             EarlierRuns.unlock(member, this::latestStore);
             Database database = new Database(member, this::latestStore, url.database(), raft.maxEntryBytes(), lease);
-            Thread hook = new Thread(() -> stopAfterPool(member, database), "pando-jdbc-shutdown");
+            Thread hook = new Thread(() -> stopAfterPool(database), "pando-jdbc-shutdown");
             if (framework == null) {
-                Runtime.getRuntime().addShutdownHook(hook);
+                addHook(hook);
             }
-            Running started = new Running(url, member, database, hook);
+            Running started = new Running(url, own, member, database, hook);
             isOwned = own != null;
+            stoppedAtExit = null;
             running = started;
             return started;
         } catch (RuntimeException | Error e) {
@@ -172,15 +207,39 @@ public final class EmbeddedMember {
         return latest;
     }
 
-    /** The JVM runs its hooks concurrently, and the application's own may still be finishing its requests. */
-    private static void stopAfterPool(Member member, Database database) {
+    /**
+     * Stops the member once the application has closed its connections. A connection that is still open at the timeout
+     * counts as forgotten, unless the application has connected during the shutdown, and so may still be at work.
+     */
+    private void stopAfterPool(Database database) {
+        long endNanos = System.nanoTime() + POOL_TIMEOUT.toNanos();
+        long connectsAtExit = connects.get();
         try {
-            database.awaitUnused(POOL_TIMEOUT);
+            boolean isDone = false;
+            while (!isDone) {
+                long seenConnects = connects.get();
+                database.awaitUnused(Duration.ofNanos(endNanos - System.nanoTime()));
+                boolean isOverdue = endNanos - System.nanoTime() <= 0;
+                boolean isStopped = stopUnlessConnectedSince(isOverdue ? connectsAtExit : seenConnects);
+                isDone = isStopped || isOverdue;
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean stopUnlessConnectedSince(long seenConnects) {
+        mutex.lock();
+        try {
+            if (connects.get() != seenConnects) {
+                return false;
+            }
+            Running last = running;
+            stop();
+            stoppedAtExit = last;
+            return true;
         } finally {
-            database.releaseLock();
-            member.close();
+            mutex.unlock();
         }
     }
 
@@ -210,11 +269,28 @@ public final class EmbeddedMember {
         }
     }
 
+    private static boolean isExiting() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // has no effect on an ordinary thread
+            return false;
+        } catch (IllegalStateException e) {
+            return true;
+        }
+    }
+
+    private static void addHook(Thread hook) {
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The JVM is shutting down, so the member runs until the process ends.
+        }
+    }
+
     private static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is shutting down, and closing a member twice does no harm.
+            // The JVM is shutting down, so the hook has started.
         }
     }
 }
