@@ -43,7 +43,8 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      * @param remedy what ends the halt, or empty if there is none: {@code skip} for {@link Member#skip};
      *     {@code postpone-deadline} for {@link Member#postponeDeadline}; {@code restart} with the cause removed;
      *     {@code replace-state} for {@link Member#replaceState}; {@code await-snapshot} while the member rebuilds a
-     *     corrupt or replaced state; or {@code await-snapshot-or-skip} if the member had applied a skipped command.
+     *     corrupt or replaced state, or waits for disk space to do so; or {@code await-snapshot-or-skip} if the
+     *     member had applied a skipped command.
      *     A member of a version before 0.4 has {@code skip} for every halt
      * @since 0.2
      */

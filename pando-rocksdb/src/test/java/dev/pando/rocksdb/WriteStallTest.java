@@ -4,12 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pando.testsupport.ChildJvm;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.pando.testsupport.SmallDisk;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,16 +87,9 @@ final class WriteStallTest {
 
     @Test
     void clusterKeepsCommittingWhenTheLeadersDiskAllowsFlushesButNoCompaction() throws Exception {
-        Files.createDirectory(dir.resolve("small"));
-        assumeTrue(canMount(), "A small disk needs a mount namespace, which requires root and unshare.");
-        int exitCode = runWithSmallDisk(
-                ChildJvm.JAVA,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                ChildJvm.CLASS_PATH + ":" + System.getProperty("jdk.module.path", ""),
-                FullLeaderDisk.class.getName(),
-                dir.toString());
-        assertThat(exitCode).as("%s", Files.readString(dir.resolve("output"))).isZero();
+        SmallDisk disk = new SmallDisk(dir);
+        assumeTrue(disk.canMount(), "A small disk needs a mount namespace, which requires root and unshare.");
+        disk.runJvm(FullLeaderDisk.class, dir.toString());
     }
 
     /** Makes compactions leave all of the allowed space free. Flushes may still use it. */
@@ -108,30 +97,5 @@ final class WriteStallTest {
         long allowedBytes = 1 << 20;
         space.setMaxAllowedSpaceUsage(allowedBytes);
         space.setCompactionBufferSize(allowedBytes);
-    }
-
-    private boolean canMount() throws InterruptedException {
-        try {
-            return runWithSmallDisk("true") == 0;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    /** Runs a process that alone sees a tmpfs in the directory {@code small}. */
-    private int runWithSmallDisk(String... command) throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of("unshare", "--mount", "--propagation", "private", "sh", "-c"));
-        all.add("mount -t tmpfs -o size=64m tmpfs \"$0\" && exec \"$@\"");
-        all.add(dir.resolve("small").toString());
-        all.addAll(List.of(command));
-        Process process = new ProcessBuilder(all)
-                .redirectErrorStream(true)
-                .redirectOutput(dir.resolve("output").toFile())
-                .start();
-        try {
-            return process.waitFor();
-        } finally {
-            process.destroyForcibly();
-        }
     }
 }

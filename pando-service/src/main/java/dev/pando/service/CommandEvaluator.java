@@ -67,6 +67,9 @@ final class CommandEvaluator<W> {
             return duplicate(run, Frame.nameOf(encoded), key, used);
         }
         RequestType type = typeOf(encoded);
+        if (!type.isOfStore() && !store.hasDiskSpace()) {
+            throw new NotDoneException(EffectStore.DISK_FULL);
+        }
         run.admit(stats.apply(type).handler());
         batch.onAbandoned = () -> fault(batch, run, type, run.timedOut(), /* isLimit= */ true);
         Request request = decode(run, encoded);

@@ -16,12 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 
 /** A store on real files, without a member. */
 public final class TestStore implements MachineContext, AutoCloseable {
     public final Store<Connection, Connection> store;
-    public final List<CorruptStoreException> corruptions = new ArrayList<>();
+    public final List<CorruptStoreException> corruptions = new CopyOnWriteArrayList<>();
     private final Path directory;
     private int level = 5;
 

@@ -41,6 +41,7 @@ final class Catalogue {
                     SqliteMigrationMutants.ALL,
                     RecipeResourceMutants.ALL,
                     CheckpointMutants.ALL,
+                    StoreRecoveryMutants.ALL,
                     RecordedSqlMutants.ALL,
                     CheckedEffectMutants.ALL,
                     SqlFidelityMutants.ALL,

@@ -274,6 +274,7 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-full-disk-halts",
                     "A full disk during an evaluation halts the leader.",
+                    SQLITE.edit("internal/connection/Links", "space.hasCaused(cause)", "false"),
                     SQLITE.edit("internal/connection/Links", "Fault.isIoError(cause)", "true")),
             Mutant.of(
                     "transaction-sql-corruption-is-ignored",

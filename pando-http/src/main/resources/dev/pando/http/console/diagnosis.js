@@ -129,7 +129,7 @@ function haltRemedy(machine) {
     return "Remove the cause, and run the alarm's command.";
   }
   if (machine.remedy?.startsWith("await-snapshot")) {
-    return "The member resumes once it has copied a healthy leader's snapshot.";
+    return "The member resumes by itself once it has copied a healthy leader's snapshot, or has the disk space to rebuild its state.";
   }
   return "Remove the cause, and restart the member.";
 }

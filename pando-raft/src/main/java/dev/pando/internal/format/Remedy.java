@@ -16,7 +16,7 @@ public enum Remedy {
     /** No admin operation helps. An operator must fix the cause and restart the member. */
     RESTART(2, "restart"),
 
-    /** The state is corrupt, or is being replaced. The member rebuilds it from a snapshot. */
+    /** The state is corrupt, is being replaced, or lacks disk space. The member rebuilds it from a snapshot. */
     AWAIT_SNAPSHOT(3, "await-snapshot"),
 
     /** The member's snapshot includes a skipped command. An operator skips only if all members halt there. */

@@ -40,6 +40,7 @@ import dev.pando.runtime.statemachine.overdue.AbandonedRuns;
 import dev.pando.runtime.statemachine.overdue.CallTimeout;
 import dev.pando.runtime.statemachine.query.MachineReader;
 import dev.pando.runtime.statemachine.remedy.DivergenceHalts;
+import dev.pando.runtime.statemachine.remedy.FullDiskRepair;
 import dev.pando.runtime.statemachine.remedy.MismatchRepair;
 import dev.pando.runtime.statemachine.remedy.SkipApplier;
 import dev.pando.runtime.statemachine.remedy.SkipTargets;
@@ -98,6 +99,7 @@ public final class StateMachineRunner
     private final SkipApplier skips;
     private final StoreRepair storeRepair;
     private final MismatchRepair mismatchRepair;
+    private final FullDiskRepair fullDiskRepair;
     private final BatchEvaluator evaluator;
     private final AbandonedRuns abandoned;
     private final CallTimeout timeout;
@@ -173,6 +175,7 @@ public final class StateMachineRunner
         this.storeRepair = new StoreRepair(resources, machines, halts, snapshots, corruption, this::recover);
         this.mismatchRepair =
                 new MismatchRepair(resources, machines, halts, monitor.failures(), snapshots, this::recover);
+        this.fullDiskRepair = new FullDiskRepair(resources, machines, halts, this::recover);
         this.skips = new SkipApplier(resources, machines, halts, snapshots);
         this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots, batchLimit);
         this.evaluator = new BatchEvaluator(
@@ -197,7 +200,8 @@ public final class StateMachineRunner
     }
 
     private boolean isAboutToResume(int machine) {
-        return mismatchRepair.isAboutToEnd(halts.of(machine));
+        Halt halt = halts.of(machine);
+        return halt != null && (halt.isCausedByEdit() || mismatchRepair.isAboutToEnd(halt));
     }
 
     /** Returns whether all state machines have applied an index, once they have had their turn. Called by any thread. */
@@ -668,6 +672,7 @@ public final class StateMachineRunner
         machines.endBatch();
         storeRepair.check(state.index());
         mismatchRepair.check(state.term());
+        fullDiskRepair.check();
         evaluator.afterApplying();
         initialFiles.afterBatch(state.index());
         machines.all().forEach(HostedMachine::publishUsage);

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param <V> what the handler of a query receives
  */
 public interface EffectStore<W, V> extends OpenStore {
+    /** Why a leader rejects a command unless it {@link #hasDiskSpace}. */
+    String DISK_FULL = "The leader's disk is full, so nothing was changed. Free some space, and try again.";
+
     /** Application code that may change the state. */
     @FunctionalInterface
     interface Update<W> {
@@ -44,6 +47,11 @@ public interface EffectStore<W, V> extends OpenStore {
      * @return changes that {@link #apply} is certain to accept on the same state; empty if there are none
      */
     byte[] evaluate(Attempt attempt, Update<W> handler) throws Exception;
+
+    /** Returns false if the disk is so full that this member probably could not apply another command. */
+    default boolean hasDiskSpace() {
+        return true;
+    }
 
     /** Reads the state that the next {@link #evaluate} would see, and changes nothing. */
     <T> T inspect(Attempt attempt, Lookup<V, T> lookup) throws Exception;

@@ -52,6 +52,12 @@ final class DeferredRecords implements Records {
         return unsaved.size() >= MAX_UNSAVED;
     }
 
+    /** Returns a task that makes the records that are unsaved now count as unsaved again. */
+    Runnable undoOfSave() {
+        Map<String, byte @Nullable []> before = new HashMap<>(unsaved);
+        return () -> unsaved.putAll(before);
+    }
+
     /** Reserves the writer, which the store releases at the end of the batch. */
     void save() {
         if (!hasUnsaved()) {

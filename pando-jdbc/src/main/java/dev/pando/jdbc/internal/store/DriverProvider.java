@@ -13,7 +13,7 @@ import java.util.function.IntSupplier;
  * Opens a {@link DriverStore} on a member. Immutable.
  *
  * @param options apply to the handlers of declared commands
- * @param onOpen receives each store that the member opens. It opens another after it has copied a checkpoint
+ * @param onOpen receives each store that the member opens. It opens another whenever it rebuilds its database
  * @param committedLevel returns the protocol level that the member knows to be committed. Any thread calls it
  */
 public record DriverProvider(

@@ -154,6 +154,11 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     }
 
     @Override
+    public boolean hasDiskSpace() {
+        return database.hasSpaceFor(0);
+    }
+
+    @Override
     public <T> T inspect(Attempt attempt, Lookup<Connection, T> lookup) throws Exception {
         if (writer.isReserved()) {
             return database.inspect(attempt, lookup);
@@ -282,9 +287,23 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) {
         return writer.locked(() -> {
-            save();
+            saveBetweenBatches();
             return database.checkpoint(empty);
         });
+    }
+
+    /** A failed checkpoint halts nothing, so after a failure the store must be as it was. */
+    private void saveBetweenBatches() {
+        Runnable restoreRecords = records.undoOfSave();
+        try {
+            save();
+        } catch (RuntimeException e) {
+            restoreRecords.run();
+            writer.reserve().discardRecords();
+            snapshots.afterChange(database.schemaReloads());
+            writer.release();
+            throw e;
+        }
     }
 
     /** The member may keep the file, so it must have all records. A batch that has failed is never committed. */

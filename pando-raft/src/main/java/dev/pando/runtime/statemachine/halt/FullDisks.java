@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Recognizes a full disk in what a state machine's store has thrown. Java has no exception type for a full disk, so
  * this class also matches messages. Stateless.
  */
-final class FullDisks {
+public final class FullDisks {
     /** What Linux, macOS, Windows and SQLite report. */
     private static final List<String> MESSAGES = List.of(
             "no space left on device",
@@ -21,7 +21,7 @@ final class FullDisks {
 
     private FullDisks() {}
 
-    static boolean hasCaused(@Nullable Throwable failure) {
+    public static boolean hasCaused(@Nullable Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             if (isReportedBy(cause)) {

@@ -11,6 +11,7 @@ import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.format.Remedy;
 import dev.pando.internal.service.EffectMismatchException;
+import dev.pando.internal.service.OutsideEditException;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public record Halt(
             " A command that fails with this error is committed, and takes effect when the"
                     + " halt ends unless an operator drops it, so do not submit it again.";
 
-    private static final String FREE_SPACE = " Its disk is full: free some space, and restart the member.";
+    private static final String FREE_SPACE = " Its disk is full: free some space, and the member continues by itself.";
 
     static final String CORRECT_MIGRATION = "Correct the migration, and restart the member.";
 
@@ -89,7 +90,7 @@ public record Halt(
                     + COMMITTED;
             return new Halt(machine.id(), name, index, Reason.MISMATCH, message, cause);
         }
-        if (machine.hasMigrationFailed()) {
+        if (machine.hasMigrationFailed() && !FullDisks.hasCaused(cause)) {
             String message = "State machine " + name + " failed to migrate at entry " + index
                     + ", and is halted before it on this member. " + CORRECT_MIGRATION + COMMITTED + " Cause: " + cause;
             return new Halt(machine.id(), name, index, Reason.MIGRATION, message, cause, machine.deadlineMs());
@@ -113,10 +114,20 @@ public record Halt(
         return new Halt(machine.id(), name, index, reason, message, cause, machine.deadlineMs());
     }
 
+    /** Returns the halt of a state machine that has no state, because its store has run out of disk space. */
+    public static Halt fullDisk(int machine, String name, long index, Throwable cause) {
+        String message = "State machine " + name + " is halted on this member." + FREE_SPACE
+                + " No command is lost. Cause: " + cause;
+        return new Halt(machine, name, Math.max(1, index), Reason.NO_STATE, message, cause);
+    }
+
     public static Halt corrupt(MachineType<?, ?> type, long index, CorruptStoreException cause) {
-        String message = "State machine " + type.name() + " is halted on this member, because its store is corrupt: "
+        boolean isEdited = OutsideEditException.hasCaused(cause);
+        String message = "State machine " + type.name() + " is halted on this member, because its store "
+                + (isEdited ? "was edited: " : "is corrupt: ")
                 + Failures.sentence(Failures.messageOf(cause))
-                + " The member rebuilds the store by itself, and no command is lost. Check the member's disk.";
+                + " The member rebuilds the store by itself, and no command is lost."
+                + (isEdited ? " The edit is discarded." : " Check the member's disk.");
         return new Halt(type.id(), type.name(), Math.max(1, index), Reason.CORRUPT, message, cause);
     }
 
@@ -197,6 +208,9 @@ public record Halt(
     }
 
     public Remedy remedy() {
+        if (isCausedByFullDisk()) {
+            return Remedy.AWAIT_SNAPSHOT;
+        }
         return switch (reason) {
             case ENTRY, RAW_ENTRY -> Remedy.SKIP;
             case DEADLINE -> Remedy.POSTPONE_DEADLINE;
@@ -207,9 +221,14 @@ public record Halt(
         };
     }
 
-    /** Returns whether the state machine's store has run out of disk space, for which the entry is not to blame. */
+    /** Returns whether the store has run out of disk space, so that {@code FullDiskRepair} ends the halt. */
     public boolean isCausedByFullDisk() {
-        return FullDisks.hasCaused(cause);
+        return reason != Reason.CORRUPT && reason != Reason.MISMATCH && FullDisks.hasCaused(cause);
+    }
+
+    /** Returns whether another program has changed the store's live files. */
+    public boolean isCausedByEdit() {
+        return reason == Reason.CORRUPT && OutsideEditException.hasCaused(cause);
     }
 
     public boolean isFailureAtEntry() {

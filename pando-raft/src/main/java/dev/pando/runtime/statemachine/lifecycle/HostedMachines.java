@@ -15,6 +15,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.runtime.statemachine.halt.FullDisks;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
 import dev.pando.runtime.statemachine.halt.SkipRegistry;
@@ -362,8 +363,12 @@ public final class HostedMachines {
     }
 
     void haltWithoutState(int id, String problem, @Nullable Throwable cause) {
-        String message = "State machine " + nameOf(id) + " is halted on this member, because it " + problem;
         long index = Objects.requireNonNull(state).index();
+        if (cause != null && FullDisks.hasCaused(cause)) {
+            halts.add(Halt.fullDisk(id, nameOf(id), index, cause));
+            return;
+        }
+        String message = "State machine " + nameOf(id) + " is halted on this member, because it " + problem;
         halts.add(new Halt(id, nameOf(id), index, Halt.Reason.NO_STATE, message, cause));
     }
 

@@ -62,7 +62,9 @@ final class KeptFiles {
     /** Closes an instance, and leaves its directory. After a failure, the directory has no valid record. */
     void keep(HostedMachine<?, ?> machine, CleanStop stop) throws Exception {
         machine.closeInstance();
-        stop.writeTo(disk, Objects.requireNonNull(machine.directory()));
+        if (machine.corruption() == null) { // a store may notice an edit of its files only as it closes
+            stop.writeTo(disk, Objects.requireNonNull(machine.directory()));
+        }
     }
 
     /** Removes the record from a directory, and returns it if the files continue the snapshot and match the log. */

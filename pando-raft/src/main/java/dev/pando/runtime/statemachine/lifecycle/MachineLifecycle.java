@@ -6,6 +6,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.snapshot.AppliedState;
+import dev.pando.runtime.statemachine.halt.FullDisks;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.instance.InstanceRecord;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
@@ -14,6 +15,7 @@ import dev.pando.runtime.statemachine.instance.StoreContext;
 import dev.pando.storage.snapshot.CheckpointReader;
 import dev.pando.storage.snapshot.CleanStop;
 import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -109,8 +111,22 @@ public final class MachineLifecycle {
         if (kept != null) {
             return kept;
         }
-        CheckpointReader checkpoints = snapshot == null ? null : snapshot.checkpoints();
         StoreContext context = Objects.requireNonNull(directories.prepare(spec));
+        try {
+            return openNew(spec, context, snapshot == null ? null : snapshot.checkpoints());
+        } catch (IOException | RuntimeException e) {
+            if (FullDisks.hasCaused(e)) { // the log needs the space more than a partial copy does
+                closeQuietly("The directory of state " + spec.type(), () -> LocalFiles.delete(context.directory()));
+            }
+            throw e;
+        }
+    }
+
+    /** Returns an instance in an empty directory, into which it first restores any checkpoint. */
+    private HostedMachine<?, ?> openNew(
+            RegisteredMachine<?, ?> spec, StoreContext context, @Nullable CheckpointReader checkpoints)
+            throws IOException {
+        int id = spec.type().id();
         context.whenCorrupt(onCorruption);
         if (checkpoints == null || !checkpoints.hasCheckpointOf(id)) {
             HostedMachine<?, ?> machine = open(spec, context);

@@ -16,6 +16,7 @@ import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.runtime.statemachine.halt.FullDisks;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
 import dev.pando.runtime.statemachine.instance.CheckpointHeader;
@@ -49,8 +50,8 @@ public final class MachineLoader {
 
     /**
      * Returns a new instance, or null if the state machine was halted instead. It is halted if its code is too old, its
-     * store is corrupt, or its factory cannot open the snapshot's files while all state machines are being loaded. Any
-     * other failure is thrown.
+     * store is corrupt, or the snapshot's files do not fit on the disk or cannot be opened while all state machines are
+     * being loaded. Any other failure is thrown.
      *
      * @param reader the current snapshot; null if there is none
      */
@@ -63,14 +64,18 @@ public final class MachineLoader {
         }
         try {
             return machines.lifecycle().create(spec, reader);
-        } catch (RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | Error e) {
             HostedMachine.rethrowFatal(e);
             if (e instanceof CorruptStoreException corruption && spec.hasDirectory()) {
                 halts.add(Halt.corrupt(spec.type(), snapshotIndex + 1, corruption));
                 return null;
             }
             boolean isLoadingAll = machines.state() == null && !machines.isStopped();
-            if (!isLoadingAll || !startsFromCheckpoint(spec, reader)) {
+            if (isLoadingAll && reader != null && FullDisks.hasCaused(e)) {
+                halts.add(Halt.fullDisk(id, spec.type().name(), snapshotIndex, e));
+                return null;
+            }
+            if (e instanceof IOException || !isLoadingAll || !startsFromCheckpoint(spec, reader)) {
                 throw e;
             }
             haltAtRestore(id, spec.type().name(), snapshotIndex, MachineCall.FACTORY, e);
@@ -216,6 +221,10 @@ public final class MachineLoader {
     }
 
     private void haltAtRestore(int id, String name, long index, MachineCall call, Throwable cause) {
+        if (FullDisks.hasCaused(cause)) {
+            halts.add(Halt.fullDisk(id, name, index, cause));
+            return;
+        }
         String message = "State machine " + name + " failed to restore the snapshot up to index " + index
                 + ", and is halted on this member: " + call + " threw " + cause;
         halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, cause));

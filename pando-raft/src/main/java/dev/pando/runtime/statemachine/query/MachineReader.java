@@ -19,6 +19,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.TaskAbandoned;
 import dev.pando.internal.service.AbandonableRun;
 import dev.pando.internal.service.Evaluator;
+import dev.pando.internal.service.OutsideEditException;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
@@ -452,10 +453,28 @@ public final class MachineReader {
             CorruptStoreException corruption = machine.corruption();
             if (corruption == null) {
                 queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
+            } else if (isEdited(machine)) {
+                restart();
             } else {
                 notRun(Halt.corrupt(machine.type(), waiters.highestApplied(), corruption)
                         .exception());
             }
+        }
+
+        private void cancelled(HostedMachine<?, ?> machine) {
+            if (isEdited(machine)) {
+                restart();
+            } else {
+                notRun(whyCancelled(machine));
+            }
+        }
+
+        /** Runs the read again, on the instance that replaces an edited one. Called by any thread. */
+        private void restart() {
+            loop.execute(() -> {
+                isReported = false;
+                start(waiters.highestApplied());
+            });
         }
 
         private @Nullable Object runHere(HostedMachine<?, ?> machine, QueryTarget<?, ?> target) {
@@ -536,8 +555,12 @@ public final class MachineReader {
                             }
                         }
                     },
-                    () -> loop.execute(() -> notRun(whyCancelled(machine))));
+                    () -> loop.execute(() -> cancelled(machine)));
         }
+    }
+
+    private static boolean isEdited(HostedMachine<?, ?> machine) {
+        return OutsideEditException.hasCaused(machine.corruption());
     }
 
     private void checkNotStopped() {

@@ -196,7 +196,9 @@ public final class SkipApplier {
             }
         }
         for (Halt halt : halts.all()) {
-            if (halt.reason() == Halt.Reason.CORRUPT && index <= snapshots.latestIndex()) {
+            boolean isToBeRebuilt = halt.reason() == Halt.Reason.CORRUPT
+                    || (halt.reason() == Halt.Reason.NO_STATE && halt.isCausedByFullDisk());
+            if (isToBeRebuilt && index <= snapshots.latestIndex()) {
                 ids.add(halt.machine()); // its repair would start from that snapshot
             }
         }

@@ -54,6 +54,11 @@ public final class SkipTargets implements SkipCheck.Targets {
         if (useless != null) {
             return useless;
         }
+        Halt halt = halts.causedBy(index);
+        if (!isForced && halt != null && halt.isCausedByFullDisk()) {
+            return "this member's disk is full, and it applies the entry as soon as there is space. Free some space."
+                    + " If the command itself fills every disk, force a skip.";
+        }
         return whyUnsafe(remedy, machineHaltedAt(index), index, isForced);
     }
 
@@ -117,10 +122,10 @@ public final class SkipTargets implements SkipCheck.Targets {
      * needless.
      */
     public Remedy remedyFor(Halt halt) {
-        if (!halt.isFailureAtEntry() || halt.reason() == Halt.Reason.MISMATCH) {
+        if (!halt.isFailureAtEntry() || halt.reason() == Halt.Reason.MISMATCH || halt.isCausedByFullDisk()) {
             return halt.remedy();
         }
-        if (halt.index() == inDoubtIndex || halt.isCausedByFullDisk()) {
+        if (halt.index() == inDoubtIndex) {
             return Remedy.RESTART;
         }
         String unsafe = whyUnsafe(halt.remedy(), halt.machine(), halt.index(), /* isForced= */ false);

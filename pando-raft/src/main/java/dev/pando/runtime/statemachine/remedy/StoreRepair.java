@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the file was already corrupt when the checkpoint was taken, Pando's checksums do not show that. A checkpoint
  *       is therefore also replaced if a store that was rebuilt from it is corrupt again.
  * </ul>
+ *
+ * <p>A store whose live files another program has edited is rebuilt in the same way, but an edit casts no doubt on the
+ * checkpoint.
  */
 public final class StoreRepair {
     /** The repairs that start without a delay: one from the member's own checkpoint, and one from a copy. */
@@ -122,7 +125,10 @@ public final class StoreRepair {
      * checkpoints: a corrupt file may be the hidden cause, and the background scan could take hours to reach it.
      */
     private void investigate(Halt halt) {
-        if (halt.reason() == Halt.Reason.CORRUPT) {
+        if (halt.isCausedByEdit()) {
+            isRebuilding = true;
+            loop.execute(() -> rebuildOnceIntact(halt));
+        } else if (halt.reason() == Halt.Reason.CORRUPT) {
             isRebuilding = true;
             repairs++;
             long delayNanos = 0;
@@ -131,6 +137,7 @@ public final class StoreRepair {
             }
             loop.schedule(delayNanos, () -> repair(halt));
         } else if (halt.reason() != Halt.Reason.MISMATCH
+                && !halt.isCausedByFullDisk()
                 && DirectoryFactory.isUsedBy(resources.config().options())) {
             resources.loops().snapshots.execute(() -> verifyCheckpoints(halt, /* suspect= */ null));
         }
@@ -181,7 +188,9 @@ public final class StoreRepair {
             loop.schedule(resources.config().electionTimeoutNanos(), () -> rebuildOnceIntact(halt));
             return;
         }
-        rebuiltFrom.put(halt.machine(), Optional.ofNullable(store.current()));
+        if (!halt.isCausedByEdit()) {
+            rebuiltFrom.put(halt.machine(), Optional.ofNullable(store.current()));
+        }
         halts.end(halt::equals);
         // If the rebuild fails with an equal halt, that halt must count as new.
         seenHalts = seenHalts.stream().filter(other -> !other.equals(halt)).toList();

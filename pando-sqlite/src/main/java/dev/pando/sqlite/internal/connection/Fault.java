@@ -30,6 +30,12 @@ public enum Fault {
                 && sqlite.getResultCode() != SQLiteErrorCode.SQLITE_IOERR_SHMSIZE;
     }
 
+    /** Returns whether another connection holds the write lock. The same code also reports an unfinished statement. */
+    static boolean isLockedOut(SQLException error) {
+        return error.getErrorCode() == SQLiteErrorCode.SQLITE_BUSY.code
+                && String.valueOf(error.getMessage()).contains("(database is locked)");
+    }
+
     public static Fault of(SQLException error) {
         if (!(error instanceof SQLiteException sqlite)) {
             // The driver's native code reports a failed allocation without a code.

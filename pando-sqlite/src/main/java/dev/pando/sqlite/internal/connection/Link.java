@@ -27,9 +27,13 @@ public final class Link implements AutoCloseable {
     public final TrackingConnection connection;
     public final Links links;
 
+    private final boolean isReadOnly;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
 
     private long schemaReloads;
+
+    /** Whether SQLite has begun a commit whose end {@link Links} has not learned yet. */
+    private boolean isCommitting;
 
     /** The first failure of a collation that no caller has received yet. */
     private @Nullable SQLException collationFailure;
@@ -50,7 +54,8 @@ public final class Link implements AutoCloseable {
         }
     }
 
-    Link(TrackingConnection connection, Links links) {
+    Link(TrackingConnection connection, Links links, boolean isReadOnly) {
+        this.isReadOnly = isReadOnly;
         this.connection = connection;
         this.links = links;
     }
@@ -75,14 +80,33 @@ public final class Link implements AutoCloseable {
         } catch (SQLException e) {
             discard(sql);
             throw e;
+        } finally {
+            endCommit();
         }
     }
 
+    /** Notes a commit of the store, so that it does not count as an edit by another program. */
+    void beginCommit() {
+        isCommitting = true;
+        links.beforeCommit();
+    }
+
+    private void endCommit() {
+        if (isCommitting) {
+            isCommitting = false;
+            links.afterCommit();
+        }
+    }
+
+    /** On a read-only connection, this also makes sure that its transaction sees no edit by another program. */
     public <T> List<T> query(String sql, Row<T> row, @Nullable Object... arguments) {
         List<T> values = new ArrayList<>();
         try (ResultSet rows = prepare(sql, arguments).executeQuery()) {
             while (rows.next()) {
                 values.add(row.read(rows));
+            }
+            if (isReadOnly) {
+                links.requireUnedited();
             }
             return values;
         } catch (SQLException e) {
@@ -101,6 +125,8 @@ public final class Link implements AutoCloseable {
             statement.execute("PRAGMA " + setting);
         } catch (SQLException e) {
             throw links.failure(e);
+        } finally {
+            endCommit();
         }
     }
 
@@ -140,7 +166,7 @@ public final class Link implements AutoCloseable {
     /** Begins a transaction that keeps seeing the current state. SQLite fixes that state at the first read. */
     public void pin() {
         run("BEGIN");
-        run("SELECT 1 FROM sqlite_schema LIMIT 1");
+        List<Boolean> unused = query("SELECT 1 FROM sqlite_schema LIMIT 1", row -> true);
     }
 
     /** Tunes the one connection that changes a database. It never syncs, because the Raft log holds all changes. */

@@ -2,15 +2,19 @@ package dev.pando.sqlite.internal.connection;
 
 import dev.pando.CorruptStoreException;
 import dev.pando.MachineContext;
+import dev.pando.internal.service.OutsideEditException;
 import dev.pando.sqlite.internal.jdbc.TrackingConnection;
+import dev.pando.storage.DiskFullException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteOpenMode;
@@ -20,9 +24,17 @@ public final class Links implements AutoCloseable {
     /** SQLite reports such a function as a malformed schema, with the code of corruption. */
     private static final String NOT_DETERMINISTIC = "non-deterministic functions prohibited";
 
+    public final DiskSpace space;
+
     private final MachineContext context;
     private final DatabaseOptions options;
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
+
+    /** Null until the database is {@linkplain #protect protected}. */
+    private volatile @Nullable EditGuard guard;
+
+    /** The instance from which {@link #forReaders} has made this one; null if there is none. */
+    private final @Nullable Links parent;
 
     /** The latest corruption or I/O error; null if there was none. */
     private volatile @Nullable UncheckedIOException breakdown;
@@ -32,13 +44,38 @@ public final class Links implements AutoCloseable {
     }
 
     public Links(MachineContext context, DatabaseOptions options) {
+        this(context, options, /* parent= */ null);
+    }
+
+    private Links(MachineContext context, DatabaseOptions options, @Nullable Links parent) {
         NativeLibrary.require();
+        this.parent = parent;
+        this.guard = parent == null ? null : parent.guard;
         this.context = context;
         this.options = options;
+        this.space = new DiskSpace(context.directory());
+    }
+
+    /**
+     * Keeps other programs from changing a database in WAL mode until {@link #close}. See {@link EditGuard}.
+     *
+     * @param writer the only connection that commits to the file, between two transactions
+     */
+    public void protect(Path file, Link writer) {
+        writer.run("SELECT 1 FROM sqlite_schema LIMIT 1"); // creates the WAL index
+        guard = new EditGuard(file, () -> edited("changed", file));
+        writer.onCommit(writer::beginCommit);
+    }
+
+    /** Returns an instance for further connections, whose I/O errors leave this one intact. Close it before this one. */
+    public Links forReaders() {
+        return new Links(context, options, this);
     }
 
     public Link openForWriting(Path file) {
-        return extended(open(file.toUri().toASCIIString(), /* isReadOnly= */ false));
+        Supplier<Link> opener = () -> open(file.toUri().toASCIIString(), /* isReadOnly= */ false);
+        EditGuard current = guard;
+        return extended(current == null ? opener.get() : current.whileWritable(opener));
     }
 
     /** Like {@link #openForWriting}, without the {@link Extensions} and the driver's extra query after each insert. */
@@ -83,7 +120,7 @@ public final class Links implements AutoCloseable {
         try {
             TrackingConnection connection = new TrackingConnection(location, config.toProperties());
             connection.getConnectionConfig().setAutoCommit(false); // unlike JDBC's method, this begins no transaction
-            Link link = new Link(connection, this);
+            Link link = new Link(connection, this, isReadOnly);
             open.add(link);
             return link;
         } catch (SQLException e) {
@@ -97,6 +134,13 @@ public final class Links implements AutoCloseable {
 
     /** Returns the exception for a failure of this member's database, and reports corruption to the member. */
     public UncheckedIOException failure(SQLException cause) {
+        EditGuard current = guard;
+        if (current != null && current.isEdited()) { // an edit can cause any error, even a malformed schema
+            return edited("changed", current.file);
+        }
+        if (current != null && Fault.isLockedOut(cause)) {
+            return edited("locked", current.file);
+        }
         if (Fault.of(cause) == Fault.CORRUPTION
                 && String.valueOf(cause.getMessage()).contains(NOT_DETERMINISTIC)) {
             String message = "An index or a generated column calls a function that is declared with function(). Declare"
@@ -106,16 +150,41 @@ public final class Links implements AutoCloseable {
         if (Fault.of(cause) == Fault.CORRUPTION) {
             return corruption(cause);
         }
-        UncheckedIOException failure = new UncheckedIOException(
-                "SQLite failed in " + context.directory() + ": " + cause.getMessage(), new IOException(cause));
+        String message = "SQLite failed in " + context.directory() + ": " + cause.getMessage();
+        if (space.hasCaused(cause)) {
+            return new UncheckedIOException(message, new DiskFullException("The disk is full.", cause));
+        }
+        UncheckedIOException failure = new UncheckedIOException(message, new IOException(cause));
         if (Fault.isIoError(cause)) {
             breakdown = failure;
         }
         return failure;
     }
 
-    /** Throws if a connection has had corruption or an I/O error. */
+    void beforeCommit() {
+        Objects.requireNonNull(guard).beforeCommit();
+    }
+
+    void afterCommit() {
+        Objects.requireNonNull(guard).afterCommit();
+    }
+
+    /** Throws if another program has changed the database, and makes the member rebuild it. */
+    public void requireUnedited() {
+        EditGuard current = guard;
+        if (current != null && current.isEdited()) {
+            throw edited("changed", current.file);
+        }
+    }
+
+    private CorruptStoreException edited(String action, Path file) {
+        String message = "Another program has " + action + " " + file + ". Change the data only through Pando.";
+        return report(new CorruptStoreException(message, new OutsideEditException(message)));
+    }
+
+    /** Throws if a connection has had corruption or an I/O error, or another program has changed the database. */
     public void requireIntact() {
+        requireUnedited();
         UncheckedIOException failure = breakdown;
         if (failure != null) {
             throw failure;
@@ -123,8 +192,11 @@ public final class Links implements AutoCloseable {
     }
 
     public CorruptStoreException corruption(SQLException cause) {
-        CorruptStoreException corruption = new CorruptStoreException(
-                "The SQLite database in " + context.directory() + " is corrupt: " + cause.getMessage(), cause);
+        return report(new CorruptStoreException(
+                "The SQLite database in " + context.directory() + " is corrupt: " + cause.getMessage(), cause));
+    }
+
+    private CorruptStoreException report(CorruptStoreException corruption) {
         breakdown = corruption;
         context.reportCorruption(corruption);
         return corruption;
@@ -132,6 +204,8 @@ public final class Links implements AutoCloseable {
 
     @Override
     public void close() {
-        List.copyOf(open).forEach(Link::close);
+        try (EditGuard unused = parent == null ? guard : null) {
+            List.copyOf(open).forEach(Link::close);
+        }
     }
 }

@@ -2,8 +2,10 @@ package dev.pando.sqlite.internal.files;
 
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.Links;
+import dev.pando.storage.DiskFullException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -140,7 +142,7 @@ public final class Checkpoints {
         if (bytes < Link.LOG_LIMIT_BYTES) {
             waitAtBytes = Link.LOG_LIMIT_BYTES;
         } else if (bytes >= waitAtBytes) {
-            writer.set("main.wal_checkpoint(TRUNCATE)");
+            boolean unused = truncateLog();
             waitAtBytes = Math.max(Link.LOG_LIMIT_BYTES, 2 * logBytes());
         }
     }
@@ -167,10 +169,22 @@ public final class Checkpoints {
             return;
         }
         writer.set("busy_timeout = 0");
-        boolean isBlocked = writer.count("PRAGMA main.wal_checkpoint(TRUNCATE)") != 0;
+        boolean isTruncated = truncateLog();
         writer.set("busy_timeout = " + READER_WAIT_MS);
-        if (!isBlocked) {
+        if (isTruncated) {
             peakPages = pages;
+        }
+    }
+
+    /** Moves the log into the database. Returns false if a query or a full disk is in the way, which loses nothing. */
+    private boolean truncateLog() {
+        try {
+            return writer.count("PRAGMA main.wal_checkpoint(TRUNCATE)") == 0;
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof DiskFullException) {
+                return false;
+            }
+            throw e;
         }
     }
 

@@ -24,6 +24,7 @@ final class Database implements AutoCloseable {
         links = new Links(context);
         context.closeIfFactoryFails(links);
         writer = new Writer(links, file);
+        links.protect(file, writer.link);
         migrations = new Migrations(writer, steps);
         records = new RecordTable(writer.link, () -> writer.link.run("BEGIN"));
         readers = new Readers(links, file, writer.link, Database::asChecked);

@@ -132,5 +132,6 @@ final class Writer {
         if (session.mayHaveChangedSchema()) {
             link.reloadSchema();
         }
+        link.links.requireUnedited(); // a rejection, too, must not follow from edited rows
     }
 }

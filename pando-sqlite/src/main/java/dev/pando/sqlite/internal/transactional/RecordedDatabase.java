@@ -59,6 +59,9 @@ public final class RecordedDatabase implements AutoCloseable {
 
     private boolean wantsCheckpoint;
 
+    /** The disk space that further evaluations may use without another measurement. Reset after each batch. */
+    private long spareBytes;
+
     public RecordedDatabase(MachineContext context, String fileName, DatabaseOptions options) {
         this.options = options;
         file = context.directory().resolve(fileName);
@@ -67,8 +70,9 @@ public final class RecordedDatabase implements AutoCloseable {
         ImportedFile.prepare(writerLinks, file);
         engine = new WriteEngine(writerLinks, file, options);
         link = engine.link;
+        writerLinks.protect(file, link);
         batch = new EvaluationTransaction(engine);
-        readerLinks = new Links(context, options);
+        readerLinks = writerLinks.forReaders();
         readers = new Readers(readerLinks, file, link, SqlClassifier::classify);
         checkpoints = new Checkpoints(readerLinks, file, link);
         records = new RecordTable(link, this::beginApplying);
@@ -77,6 +81,21 @@ public final class RecordedDatabase implements AutoCloseable {
     /** Returns whether changes can join the running evaluation. SQLite switches foreign keys only between transactions. */
     public boolean canEvaluateWith(boolean hasForeignKeys) {
         return !batch.isOpen() || engine.hasForeignKeys() == hasForeignKeys;
+    }
+
+    /**
+     * Returns whether the disk has space for more changes. A leader rejects a write that it could not apply, because it
+     * would then halt, and serve no reads either. Called on the state machine thread.
+     *
+     * @param changeBytes the size of the changes; 0 if it is not known yet
+     */
+    public boolean hasSpaceFor(long changeBytes) {
+        long neededBytes = 2 * changeBytes; // in the write-ahead log, and then in the database
+        if (spareBytes <= neededBytes) {
+            spareBytes = link.links.space.spareBytes();
+        }
+        spareBytes -= neededBytes;
+        return spareBytes > 0;
     }
 
     public byte[] evaluate(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
@@ -133,6 +152,10 @@ public final class RecordedDatabase implements AutoCloseable {
      * @throws CommandRejectedException unless {@link #apply} is certain to accept them on this state
      */
     public void verify(Attempt attempt, byte[] changes, long dateMs) {
+        boolean hasSpace = hasSpaceFor(changes.length);
+        if (!hasSpace) {
+            throw new CommandRejectedException(EffectStore.DISK_FULL);
+        }
         ChangesReader writes = new ChangesReader(changes);
         if (writes.isDated() && attempt.protocolLevel() < FeatureLevel.DATED_WRITES) {
             throw new CommandRejectedException("The transaction needs protocol level " + FeatureLevel.DATED_WRITES
@@ -198,7 +221,12 @@ public final class RecordedDatabase implements AutoCloseable {
         }
         useForeignKeys(header.hasForeignKeys());
         beginApplying();
-        engine.replayer.replay(changes, dateMs);
+        try {
+            engine.replayer.replay(changes, dateMs);
+        } catch (RuntimeException e) {
+            link.links.requireUnedited(); // after an edit, the member needs no other member's checkpoint
+            throw e;
+        }
     }
 
     /** See {@link EffectStore#replayCode}. */
@@ -242,9 +270,15 @@ public final class RecordedDatabase implements AutoCloseable {
     public void endBatch() {
         requireNoEvaluation();
         commitApplied();
+        spareBytes = 0;
         readers.endVersion();
         checkpoints.limitWriteAheadLog();
         checkpoints.shrinkFile();
+    }
+
+    /** Undoes the records that were written since the last batch, after their commit has failed. */
+    public void discardRecords() {
+        engine.rollBack();
     }
 
     private void beginApplying() {

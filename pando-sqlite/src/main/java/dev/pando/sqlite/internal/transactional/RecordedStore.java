@@ -54,6 +54,11 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
     }
 
     @Override
+    public boolean hasDiskSpace() {
+        return database.hasSpaceFor(0);
+    }
+
+    @Override
     public <T> T inspect(Attempt attempt, Lookup<Connection, T> lookup) throws Exception {
         return database.inspect(attempt, lookup);
     }

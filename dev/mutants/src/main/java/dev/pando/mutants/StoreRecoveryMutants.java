@@ -1,0 +1,72 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.JDBC;
+import static dev.pando.mutants.SourceModule.RAFT;
+import static dev.pando.mutants.SourceModule.SQLITE;
+
+import java.util.List;
+
+/** Mutants of a member's recovery from a full disk, from an edit of its live files, and from the JVM's shutdown. */
+final class StoreRecoveryMutants {
+    private StoreRecoveryMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "full-store-resumes-without-state",
+                    "A store that has lost its batch continues as if it had not.",
+                    RAFT.edit("runtime/statemachine/remedy/FullDiskRepair", "machines.discard(halt.machine());", "")),
+            Mutant.of(
+                    "full-store-passes-over-its-command",
+                    "The command that did not fit is never applied.",
+                    RAFT.edit("runtime/statemachine/remedy/FullDiskRepair", "halt.index());", "halt.index() + 1);")),
+            Mutant.of(
+                    "full-store-never-backs-off",
+                    "A store that does not fit is rebuilt four times a second.",
+                    RAFT.edit("runtime/statemachine/remedy/FullDiskRepair", "2 * delayNanos", "delayNanos")),
+            Mutant.of(
+                    "full-store-is-skipped-unforced",
+                    "A command is skipped although the member may apply it at any moment.",
+                    RAFT.edit(
+                            "runtime/statemachine/remedy/SkipTargets",
+                            "!isForced && halt != null",
+                            "false && halt != null")),
+            Mutant.of(
+                    "full-store-keeps-a-partial-copy",
+                    "A checkpoint that does not fit keeps the rest of the disk space.",
+                    RAFT.edit(
+                            "runtime/statemachine/lifecycle/MachineLifecycle",
+                            "LocalFiles.delete(context.directory())",
+                            "context.directory()")),
+            Mutant.of(
+                    "edit-condemns-the-checkpoint",
+                    "Repeated edits count as a corrupt checkpoint.",
+                    RAFT.edit("internal/service/OutsideEditException", "corruption != null &&", "false &&")),
+            Mutant.of(
+                    "edit-is-kept-over-a-stop",
+                    "A file that was edited just before a stop is used again.",
+                    RAFT.edit("runtime/statemachine/lifecycle/KeptFiles", "machine.corruption() == null", "true")),
+            Mutant.of(
+                    "edit-is-served",
+                    "A query or a checkpoint sees an edit.",
+                    SQLITE.edit("internal/connection/Link", "links.requireUnedited();", "")),
+            Mutant.of(
+                    "edit-is-never-noticed",
+                    "Every commit counts as one of the store.",
+                    SQLITE.edit("internal/connection/EditGuard", "return count == ownCount ||", "return true ||")),
+            Mutant.of(
+                    "edit-is-permitted",
+                    "The live file stays writable.",
+                    SQLITE.edit("internal/connection/EditGuard", "setWritable(false);", "")),
+            Mutant.of(
+                    "full-leader-accepts-writes",
+                    "A leader halts on a write that it could have rejected.",
+                    SQLITE.edit("internal/transactional/RecordedDatabase", "return spareBytes > 0;", "return true;")),
+            Mutant.of(
+                    "driver-checkpoint-loses-records",
+                    "A checkpoint that fails forgets the unsaved records.",
+                    JDBC.edit("internal/store/DriverStore", "restoreRecords.run();", "")),
+            Mutant.of(
+                    "driver-exit-forgets-own-options",
+                    "A shutdown hook cannot restart a member that the application has started.",
+                    JDBC.edit("internal/member/EmbeddedMember", "stoppedAtExit = last;", "")));
+}

@@ -1,0 +1,124 @@
+package dev.pando.jdbc;
+
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pando.Member;
+import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.SmallDisk;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Fills the real disk of a member and frees it again, while the application keeps its connection. */
+@Tag("slow")
+@Tag("real-clock")
+final class FullDiskTest {
+    private static final String COUNT = "SELECT count(*) FROM t";
+    private static final String INSERT = "INSERT INTO t VALUES (zeroblob(4000000))";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alone", "checkpoint", "follower"})
+    void memberServesAgainOnceThereIsSpace(String scenario, @TempDir Path dir) throws Exception {
+        SmallDisk disk = new SmallDisk(dir);
+        assumeTrue(disk.canMount(), "A small disk needs a mount namespace, which requires root and unshare.");
+        disk.runJvm(Child.class, dir.toString(), scenario);
+    }
+
+    static final class Child {
+        private Child() {}
+
+        public static void main(String[] arguments) throws Exception {
+            Path dir = Path.of(arguments[0]);
+            SmallDisk disk = new SmallDisk(dir);
+            switch (arguments[1]) {
+                case "alone" -> rejectsWritesAndServesReads(disk);
+                case "checkpoint" -> losesNoRecordInAFailedCheckpoint(disk);
+                default -> catchesUpAsAFollower(disk, dir);
+            }
+        }
+
+        private static String urlOn(SmallDisk disk) {
+            return "jdbc:pando:" + disk.directory().resolve("data") + "?busy_timeout=60000";
+        }
+
+        private static void rejectsWritesAndServesReads(SmallDisk disk) throws Exception {
+            String url = urlOn(disk);
+            Member member = PandoDriver.start(url, SqlService.options(url).segmentBytes(1 << 20));
+            try (Connection db = DriverManager.getConnection(url)) {
+                rows(db, "CREATE TABLE t (v)", "INSERT INTO t VALUES (1)");
+                disk.fill();
+
+                assertThatThrownBy(() -> rows(db, INSERT))
+                        .isInstanceOf(SQLTransactionRollbackException.class)
+                        .hasMessageContaining("disk is full");
+                // This statement exceeds the page cache, so SQLite itself meets the full disk.
+                assertThatThrownBy(() -> rows(db, "INSERT INTO t VALUES (zeroblob(20000000))"))
+                        .isInstanceOf(SQLException.class)
+                        .hasMessageContaining("disk is full");
+                assertThat(rows(db, COUNT)).isEqualTo("1");
+
+                disk.free();
+                member.awaitReady(RealClock.TIMEOUT);
+                assertThat(rows(db, INSERT, COUNT)).isEqualTo("2");
+            }
+        }
+
+        /** A command that changes no row leaves its request key in memory, until the checkpoint tries to store it. */
+        private static void losesNoRecordInAFailedCheckpoint(SmallDisk disk) throws Exception {
+            String url = urlOn(disk);
+            Member member = PandoDriver.start(url, SqlService.options(url).segmentBytes(1 << 20));
+            SqlService.Run count = new SqlService.Run("SELECT count(*), hex(zeroblob(20000)) FROM t");
+            try (Connection db = DriverManager.getConnection(url)) {
+                rows(db, "CREATE TABLE t (v)");
+                assertThat(SqlService.SERVICE.of(member).withKey("key").submit(count))
+                        .startsWith("0|");
+                disk.fillUpTo(8 << 10);
+
+                assertThatThrownBy(() -> member.compactAsync().join()).hasStackTraceContaining("SQLITE_FULL");
+
+                disk.free();
+                member.awaitReady(RealClock.TIMEOUT);
+                assertThat(rows(db, INSERT, COUNT)).isEqualTo("1");
+                assertThat(SqlService.SERVICE.of(member).withKey("key").submit(count))
+                        .startsWith("0|");
+            }
+        }
+
+        private static void catchesUpAsAFollower(SmallDisk disk, Path dir) throws Exception {
+            String options = "?listen=127.0.0.1:0&election-timeout=2s&busy_timeout=60000&";
+            String leaderUrl = "jdbc:pando:" + dir.resolve("leader") + options + "found=true";
+            Member leader = PandoDriver.start(leaderUrl, SqlService.options(leaderUrl));
+            String join = options + "join=" + leader.self().address();
+            DriverManager.getConnection("jdbc:pando:" + dir.resolve("other") + join)
+                    .close();
+            String url = "jdbc:pando:" + disk.directory().resolve("data") + join;
+            Member follower = PandoDriver.start(url, SqlService.options(url).segmentBytes(1 << 20));
+            try (Connection healthy = DriverManager.getConnection(leaderUrl);
+                    Connection db = DriverManager.getConnection(url)) {
+                rows(healthy, "CREATE TABLE t (v)");
+                assertThat(rows(db, COUNT)).isEqualTo("0");
+                disk.fill();
+
+                rows(healthy, INSERT);
+                assertThatThrownBy(() -> rows(db, COUNT)).hasMessageContaining("disk is full");
+                for (int i = 0; i < 12; i++) { // more than the follower's log has preallocated
+                    rows(healthy, "INSERT INTO t VALUES ('" + "x".repeat(300_000) + "')");
+                }
+
+                disk.free();
+                follower.awaitReady(RealClock.TIMEOUT);
+                assertThat(rows(db, INSERT, COUNT)).isEqualTo("14");
+                assertThat(rows(healthy, COUNT)).isEqualTo("14");
+            }
+        }
+    }
+}
