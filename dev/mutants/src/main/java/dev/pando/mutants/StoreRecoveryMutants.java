@@ -44,7 +44,7 @@ final class StoreRecoveryMutants {
             Mutant.of(
                     "edit-is-kept-over-a-stop",
                     "A file that was edited just before a stop is used again.",
-                    RAFT.edit("runtime/statemachine/lifecycle/KeptFiles", "machine.corruption() == null", "true")),
+                    SQLITE.edit("internal/connection/EditGuard", "compare(); // the member", "// the member")),
             Mutant.of(
                     "edit-is-served",
                     "A query or a checkpoint sees an edit.",
