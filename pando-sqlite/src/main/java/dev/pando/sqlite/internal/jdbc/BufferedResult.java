@@ -116,6 +116,14 @@ final class BufferedResult extends JDBC4ResultSet {
         return columnAt(column).table();
     }
 
+    /** Older drivers, such as 3.49, return the name of the column's table, and null for the echo. */
+    @Override
+    public @Nullable String getCatalogName(int column) throws SQLException {
+        String ofEcho = super.getCatalogName(column);
+        boolean namesTable = ofEcho == null && !getTableName(column).isEmpty();
+        return namesTable ? getTableName(column) : ofEcho;
+    }
+
     @Override
     public int isNullable(int column) throws SQLException {
         return columnAt(column).nullability();
