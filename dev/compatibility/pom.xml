@@ -47,6 +47,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-jdbc</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
       <scope>provided</scope>
     </dependency>
@@ -60,7 +65,7 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- These three only order the build: with the above and all dependencies, they are what the gate checks. -->
+    <!-- These two only order the build: with the above and all dependencies, they are what the gate checks. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-lab</artifactId>
@@ -77,19 +82,6 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-spring-boot-starter</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.pando</groupId>
-      <artifactId>pando-jdbc</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

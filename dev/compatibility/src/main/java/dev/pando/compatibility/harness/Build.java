@@ -51,10 +51,10 @@ public record Build(Path directory) {
         }
     }
 
-    /** Returns the jars of services, RocksDB and SQLite that this build has. The CLI's jar contains none of them. */
+    /** Returns this build's jars of services, RocksDB, SQLite and the JDBC driver. The CLI's jar has none of them. */
     public List<Path> serviceAndStoreJars() throws IOException {
         Stream<Path> modules = publishedJars().stream()
-                .filter(jar -> jar.getFileName().toString().matches("pando-(rocksdb|service|sqlite)-.*"));
+                .filter(jar -> jar.getFileName().toString().matches("pando-(jdbc|rocksdb|service|sqlite)-.*"));
         Stream<Path> drivers = Stream.of("rocksdbjni.jar", "sqlite-jdbc.jar")
                 .map(directory::resolve)
                 .filter(Files::exists);

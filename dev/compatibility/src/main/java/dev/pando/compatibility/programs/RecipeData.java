@@ -77,6 +77,8 @@ public final class RecipeData {
             case "services" -> List.of(new ServicesSample());
             case "service-skips" -> List.of(new SkippedBatchSample(), new ServicesSample());
             case "transactions" -> List.of(new TransactionsSample());
+            case "indexes" -> IndexSample.onEachStore();
+            case "agendas" -> AgendaSample.onEachStore();
             default -> throw new IllegalArgumentException("Unknown set: " + set);
         };
     }

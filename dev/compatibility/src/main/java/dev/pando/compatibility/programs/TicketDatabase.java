@@ -1,5 +1,9 @@
 package dev.pando.compatibility.programs;
 
+import static dev.pando.compatibility.programs.Sql.prepare;
+import static dev.pando.compatibility.programs.Sql.select;
+import static dev.pando.compatibility.programs.Sql.update;
+
 import dev.pando.service.Handlers;
 import dev.pando.service.Service;
 import dev.pando.sqlite.Sqlite;
@@ -143,31 +147,5 @@ final class TicketDatabase implements TicketStore<Connection, Connection> {
             }
         }
         return lines;
-    }
-
-    private static void update(Connection db, String sql, Object... parameters) throws SQLException {
-        try (PreparedStatement update = prepare(db, sql, parameters)) {
-            update.executeUpdate();
-        }
-    }
-
-    /** Returns the first column of each row. */
-    private static List<String> select(Connection db, String sql, Object... parameters) throws SQLException {
-        List<String> values = new ArrayList<>();
-        try (PreparedStatement select = prepare(db, sql, parameters);
-                ResultSet rows = select.executeQuery()) {
-            while (rows.next()) {
-                values.add(rows.getString(1));
-            }
-        }
-        return values;
-    }
-
-    private static PreparedStatement prepare(Connection db, String sql, Object... parameters) throws SQLException {
-        PreparedStatement statement = db.prepareStatement(sql);
-        for (int i = 0; i < parameters.length; i++) {
-            statement.setObject(i + 1, parameters[i]);
-        }
-        return statement;
     }
 }

@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Like {@link StoredDataCheck}, for services on the heap, RocksDB and SQLite, and for their request keys. From 0.6 on,
- * it includes transactional services on those stores, with their deadlines and migrations.
+ * it includes transactional services on those stores, with their deadlines and migrations. From 0.7 on, it includes
+ * indexes, scheduled commands and outboxes.
  */
 public final class ServiceDataCheck implements Check {
     private static final String SINCE = "0.5";
@@ -16,8 +17,9 @@ public final class ServiceDataCheck implements Check {
     /** Transactional services share the others' member, because starting its processes takes most of the time. */
     private static List<Scenario> scenarios(Build release) {
         String transactions = release.isAtLeast("0.6") ? ",transactions" : "";
-        String services = "services" + transactions;
-        String skips = "service-skips" + transactions;
+        String indexesAndAgendas = release.isAtLeast("0.7") ? ",indexes,agendas" : "";
+        String services = "services" + transactions + indexesAndAgendas;
+        String skips = "service-skips" + transactions + indexesAndAgendas;
         return List.of(
                 new Scenario(
                         "snapshot-and-log",

@@ -57,6 +57,9 @@ final class Tour {
         if (build.isAtLeast("0.6")) {
             ServiceTour.run(commands, surface);
         }
+        if (build.isAtLeast("0.7")) {
+            DriverTour.run(commands);
+        }
     }
 
     /** Visits hosts, and the other commands that the first release lacks. */
