@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Starts child JVMs with the options of this one, and exchanges lines with them. Stateless. */
 public final class Children {
-    private static final String CLASS_PATH = System.getProperty("java.class.path");
+    public static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private Children() {}
 
@@ -20,11 +20,17 @@ public final class Children {
 
     /** @param flags override the options of this JVM */
     public static Process launch(List<String> flags, Class<?> main, String... arguments) throws IOException {
+        return launch(flags, CLASS_PATH, main, arguments);
+    }
+
+    /** @param classPath has {@code main}, and may have another build of Pando */
+    public static Process launch(List<String> flags, String classPath, Class<?> main, String... arguments)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(flags);
-        command.addAll(List.of("-cp", CLASS_PATH, main.getName()));
+        command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -25,6 +25,6 @@ public final class Medians {
     }
 
     private static void print(String name, double value) {
-        System.out.printf(Locale.ROOT, "  %-50s %,12.2f%n", name, value);
+        System.out.printf(Locale.ROOT, "  %-66s %,12.2f%n", name, value);
     }
 }

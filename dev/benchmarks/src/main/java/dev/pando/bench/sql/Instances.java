@@ -10,16 +10,27 @@ import java.util.List;
 final class Instances implements AutoCloseable {
     static final int COUNT = 3;
 
+    final String name;
+
+    private final String classPath;
     private final List<Process> processes = new ArrayList<>();
     private long payments;
 
     /** The result of one turn under load. */
     record Measurement(double rate, double p99Ms) {}
 
+    Instances(String name, String classPath) {
+        this.name = name;
+        this.classPath = classPath;
+    }
+
     void start(String url) throws IOException {
-        Process process = Children.launch(PaymentsProcess.class, url);
+        Process process = Children.launch(List.of(), classPath, PaymentsProcess.class, url);
         processes.add(process);
-        Children.readLine(process);
+        String driver = Children.readLine(process);
+        if (processes.size() == 1) {
+            System.out.println(name + " uses the driver in " + driver);
+        }
     }
 
     void createTables() throws IOException {
@@ -39,7 +50,7 @@ final class Instances implements AutoCloseable {
             rate += Double.parseDouble(response[0]);
             latencies.addAll(response[1]);
         }
-        if (workload.equals("pay")) {
+        if (workload.startsWith("pay")) {
             payments += latencies.count();
         }
         return new Measurement(rate, latencies.p99Ms());

@@ -11,6 +11,8 @@ import javax.sql.DataSource;
 record Payments(DataSource pool) {
     static final int ACCOUNTS = 100;
 
+    private static final String BALANCE = "SELECT balance FROM accounts WHERE id = ?";
+
     /** @param keyType the type of a key that the database generates */
     void createTables(String keyType) throws SQLException {
         try (Connection db = pool.getConnection();
@@ -25,9 +27,14 @@ record Payments(DataSource pool) {
 
     /** Reads a balance, writes it back, and inserts a row whose key it reads, as an ORM does. */
     long pay(int account) throws SQLException {
+        return pay(account, "");
+    }
+
+    /** @param lockClause makes the read lock its row, if other callers pay into the same account */
+    long pay(int account, String lockClause) throws SQLException {
         try (Connection db = pool.getConnection()) {
             db.setAutoCommit(false);
-            long balance = balance(db, account);
+            long balance = numberOf(db, BALANCE + lockClause, account);
             try (PreparedStatement update = db.prepareStatement("UPDATE accounts SET balance = ? WHERE id = ?")) {
                 update.setLong(1, balance + 1);
                 update.setInt(2, account);
@@ -41,7 +48,7 @@ record Payments(DataSource pool) {
 
     long read(int account) throws SQLException {
         try (Connection db = pool.getConnection()) {
-            return balance(db, account);
+            return numberOf(db, BALANCE, account);
         }
     }
 
@@ -55,10 +62,6 @@ record Payments(DataSource pool) {
                         payments + " payments have left " + rows + " rows, and balances of " + balances + ".");
             }
         }
-    }
-
-    private static long balance(Connection db, int account) throws SQLException {
-        return numberOf(db, "SELECT balance FROM accounts WHERE id = ?", account);
     }
 
     private static long numberOf(Connection db, String sql, int parameter) throws SQLException {

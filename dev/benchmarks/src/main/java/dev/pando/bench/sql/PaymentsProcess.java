@@ -8,16 +8,18 @@ import dev.pando.bench.load.ClosedLoop;
 import dev.pando.bench.load.Latencies;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.sql.DriverManager;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 /**
- * One instance of an application, whose argument is its JDBC URL. With Pando, it also runs a member. It responds to each
- * line of its input with one line, and exits when the input ends.
+ * One instance of an application, whose argument is its JDBC URL. With Pando, it also runs a member. It prints where its
+ * driver comes from, responds to each line of its input with one line, and exits when the input ends.
  */
 public final class PaymentsProcess {
     private static final int POOL_SIZE = 12;
+    private static final int HOT_ACCOUNT = 0;
 
     private final boolean isPando;
     private final Payments payments;
@@ -41,7 +43,8 @@ public final class PaymentsProcess {
     public static void main(String[] args) throws Exception {
         PaymentsProcess process = new PaymentsProcess(args[0]);
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        System.out.println("ready");
+        Class<?> driver = DriverManager.getDriver(args[0]).getClass();
+        System.out.println(driver.getProtectionDomain().getCodeSource().getLocation());
         for (String line = requests.readLine(); line != null; line = requests.readLine()) {
             System.out.println(process.handle(line.split(" ", -1)));
         }
@@ -63,13 +66,17 @@ public final class PaymentsProcess {
         return "done";
     }
 
-    /** Returns the rate and the latencies. Each caller has its own account, so PostgreSQL's callers never wait. */
+    /**
+     * Returns the rate and the latencies. Each caller has its own account, so PostgreSQL's callers never wait. Only
+     * {@code pay-hot} shares an account, whose row PostgreSQL must lock at the read, or it would lose payments.
+     */
     private String measure(String workload, int firstAccount, int callers, double seconds) throws Exception {
         AtomicInteger nextAccount = new AtomicInteger(firstAccount);
         ThreadLocal<Integer> account = ThreadLocal.withInitial(nextAccount::getAndIncrement);
         Callable<Long> call =
                 switch (workload) {
                     case "pay" -> () -> payments.pay(account.get());
+                    case "pay-hot" -> () -> payments.pay(HOT_ACCOUNT, isPando ? "" : " FOR UPDATE");
                     case "read" -> () -> payments.read(account.get());
                     case "read-local" -> () -> local.read(account.get());
                     default -> throw new IllegalArgumentException("There is no workload '" + workload + "'.");

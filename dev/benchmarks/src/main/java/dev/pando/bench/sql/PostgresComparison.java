@@ -1,18 +1,24 @@
 package dev.pando.bench.sql;
 
+import dev.pando.bench.load.Children;
 import dev.pando.bench.load.LocalHost;
 import dev.pando.bench.load.Medians;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Runs one application on replicated PostgreSQL and on Pando's JDBC driver. Both run at the same time, and take turns
- * under load. The script {@code postgres} passes PostgreSQL's programs and a scratch directory, and describes the
- * properties.
+ * Runs one application on Pando's JDBC driver, and on replicated PostgreSQL, an earlier release of the driver, or both.
+ * All run at the same time, and take turns under load. The script {@code postgres} passes PostgreSQL's programs, a
+ * scratch directory and the release's class path, and describes the properties.
  */
 public final class PostgresComparison {
     private static final int ROUNDS = Integer.getInteger("rounds", 3);
@@ -20,6 +26,8 @@ public final class PostgresComparison {
     private static final int WARM_UP_SECONDS = Integer.getInteger("warmUp", 8);
     private static final Duration DELAY = Duration.ofMillis(Integer.getInteger("delayMs", 0));
     private static final Pattern ONLY = Pattern.compile(System.getProperty("only", ""));
+    private static final String RELEASE = System.getProperty("release", "");
+    private static final boolean HAS_POSTGRES = Boolean.parseBoolean(System.getProperty("postgres", "true"));
 
     /** The first instance bootstraps Pando's cluster, and so is its leader. */
     private static final List<Integer> LEADER = List.of(0);
@@ -32,6 +40,8 @@ public final class PostgresComparison {
             new Row("payments x12, follower", "pay", 12, FOLLOWER),
             new Row("payments x1, follower", "pay", 1, FOLLOWER),
             new Row("payments x1, leader", "pay", 1, LEADER),
+            new Row("payments on one hot account x12, all", "pay-hot", 12, ALL),
+            new Row("payments on one hot account x12, follower", "pay-hot", 12, FOLLOWER),
             new Row("reads x12, all", "read", 12, ALL),
             new Row("reads x12, follower", "read", 12, FOLLOWER),
             new Row("reads x1, follower", "read", 1, FOLLOWER),
@@ -39,6 +49,12 @@ public final class PostgresComparison {
 
     private final List<DelayingProxy> proxies = new ArrayList<>();
     private final Medians medians = new Medians();
+    private final Instances pando = new Instances("Pando", Children.CLASS_PATH);
+    private final Instances postgres = new Instances("PostgreSQL", Children.CLASS_PATH);
+    private final Instances release;
+
+    /** Those that run. */
+    private final List<Instances> sides = new ArrayList<>();
 
     private record Row(String name, String workload, int callers, List<Integer> instances) {
         Instances.Measurement measure(Instances application, double seconds) throws IOException {
@@ -46,33 +62,39 @@ public final class PostgresComparison {
         }
     }
 
-    private PostgresComparison() {}
-
-    public static void main(String[] args) throws IOException {
-        new PostgresComparison().run(Path.of(args[0]), Path.of(args[1]));
+    private PostgresComparison(String releaseClassPath) {
+        release = new Instances("Pando " + RELEASE, releaseClassPath);
     }
 
-    private void run(Path programs, Path scratch) throws IOException {
+    public static void main(String[] args) throws IOException {
+        List<Row> rows =
+                ROWS.stream().filter(row -> ONLY.matcher(row.name).find()).toList();
+        if (rows.isEmpty()) {
+            throw new IllegalArgumentException("-Donly=" + ONLY + " matches none of the rows "
+                    + ROWS.stream().map(Row::name).collect(Collectors.joining("; ")));
+        }
+        new PostgresComparison(args[2]).run(rows, Path.of(args[0]), Path.of(args[1]));
+    }
+
+    private void run(List<Row> rows, Path programs, Path scratch) throws IOException {
         try (PostgresCluster servers = new PostgresCluster(programs, scratch.resolve("postgres"));
-                Instances postgres = new Instances();
-                Instances pando = new Instances()) {
-            startPostgres(servers, postgres);
-            startPando(pando, scratch);
-            List<Row> rows =
-                    ROWS.stream().filter(row -> ONLY.matcher(row.name).find()).toList();
-            for (int instance : ALL) { // an instance compiles its code sooner while it has all callers
-                postgres.measure("pay", 12, List.of(instance), WARM_UP_SECONDS / 2.0);
-                pando.measure("pay", 12, List.of(instance), 2.0 * WARM_UP_SECONDS);
+                postgres;
+                release;
+                pando) {
+            if (HAS_POSTGRES) {
+                startPostgres(servers, postgres);
             }
-            for (Row row : rows) { // the JIT compiles some code again when a workload first uses it
-                row.measure(postgres, WARM_UP_SECONDS / 4.0);
-                row.measure(pando, WARM_UP_SECONDS);
+            if (!RELEASE.isEmpty()) {
+                startPando(release, scratch.resolve("release"));
             }
+            startPando(pando, scratch.resolve("pando"));
+            warmUp(rows);
             for (Row row : rows) {
-                compare(row, postgres, pando);
+                compare(row);
             }
-            postgres.check();
-            pando.check();
+            for (Instances side : sides) {
+                side.check();
+            }
         } finally {
             for (DelayingProxy proxy : proxies) {
                 proxy.close();
@@ -88,6 +110,7 @@ public final class PostgresComparison {
             application.start("jdbc:postgresql://" + addresses.get(0) + "/postgres?user=postgres");
         }
         application.createTables();
+        sides.add(application);
     }
 
     private void startPando(Instances application, Path scratch) throws IOException {
@@ -98,6 +121,7 @@ public final class PostgresComparison {
                     + addresses.get(i) + "&advertise=" + delayed(addresses.get(i)) + "&" + role);
         }
         application.createTables();
+        sides.add(application);
     }
 
     /** Returns the address at which other servers reach one. */
@@ -110,16 +134,48 @@ public final class PostgresComparison {
         return proxy.address();
     }
 
-    private void compare(Row row, Instances postgres, Instances pando) throws IOException {
-        row.measure(pando, WARM_UP_SECONDS / 4.0);
-        for (int round = 0; round < ROUNDS; round++) {
-            Instances.Measurement theirs = row.measure(postgres, TURN_SECONDS);
-            Instances.Measurement ours = row.measure(pando, TURN_SECONDS);
-            medians.add(row.name + ": PostgreSQL, calls/s", theirs.rate());
-            medians.add(row.name + ": Pando, calls/s", ours.rate());
-            medians.add(row.name + ": ratio", ours.rate() / theirs.rate());
-            medians.add(row.name + ": PostgreSQL, p99 in ms", theirs.p99Ms());
-            medians.add(row.name + ": Pando, p99 in ms", ours.p99Ms());
+    private void warmUp(List<Row> rows) throws IOException {
+        for (int instance : ALL) { // an instance compiles its code sooner while it has all callers
+            for (Instances side : sides) {
+                side.measure("pay", 12, List.of(instance), 2 * warmUpSeconds(side));
+            }
         }
+        for (Row row : rows) { // the JIT compiles some code again when a workload first uses it
+            for (Instances side : sides) {
+                row.measure(side, warmUpSeconds(side));
+            }
+        }
+    }
+
+    /** PostgreSQL's applications have little code to compile. */
+    private double warmUpSeconds(Instances side) {
+        return side.equals(postgres) ? WARM_UP_SECONDS / 4.0 : WARM_UP_SECONDS;
+    }
+
+    /** The order of the turns alternates, because a side may still be compacting its log during the next side's turn. */
+    private void compare(Row row) throws IOException {
+        List<Instances> order = new ArrayList<>(sides);
+        for (Instances side : order) {
+            row.measure(side, warmUpSeconds(side) / 4);
+        }
+        for (int round = 0; round < ROUNDS; round++) {
+            Map<Instances, Instances.Measurement> results = new LinkedHashMap<>();
+            for (Instances side : order) {
+                results.put(side, row.measure(side, TURN_SECONDS));
+            }
+            report(row, results);
+            Collections.reverse(order);
+        }
+    }
+
+    private void report(Row row, Map<Instances, Instances.Measurement> results) {
+        double ourRate = Objects.requireNonNull(results.get(pando)).rate();
+        results.forEach((side, result) -> {
+            medians.add(row.name + ": " + side.name + ", calls/s", result.rate());
+            medians.add(row.name + ": " + side.name + ", p99 in ms", result.p99Ms());
+            if (!side.equals(pando)) {
+                medians.add(row.name + ": ratio to " + side.name, ourRate / result.rate());
+            }
+        });
     }
 }
