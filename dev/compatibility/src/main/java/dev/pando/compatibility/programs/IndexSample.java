@@ -32,6 +32,8 @@ final class IndexSample implements RecipeSample {
     private static final Index<Integer, Booking> BY_GUEST = BOOKINGS.index("by-guest", String.class, Booking::guest);
     private static final Index<Integer, Booking> BY_CODE =
             BOOKINGS.index("by-code", Long.class, Booking::code).unique();
+
+    @SuppressWarnings("NullAway") // it misses the @Nullable in the bound of the function's result
     private static final Index<Integer, Booking> BY_STAY = BOOKINGS.index("by-stay", Stay.class, Booking::stay);
 
     record Stay(LocalDate arrival, int nights) {}
