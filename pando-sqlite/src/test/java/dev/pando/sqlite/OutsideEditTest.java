@@ -133,7 +133,8 @@ final class OutsideEditTest {
     @Test
     void idleStoreReportsTheEdit() throws Exception {
         Watched context = new Watched(dir, new CompletableFuture<>());
-        try (Store<Connection, Connection> unused = DATABASE.apply(context)) {
+        Store<Connection, Connection> store = DATABASE.apply(context);
+        try (store) {
             withTool(liveFile(), "CREATE TABLE other (v)");
 
             assertThat(context.found).succeedsWithin(RealClock.TIMEOUT);

@@ -204,8 +204,13 @@ public final class Links implements AutoCloseable {
 
     @Override
     public void close() {
-        try (EditGuard unused = parent == null ? guard : null) {
+        try {
             List.copyOf(open).forEach(Link::close);
+        } finally {
+            EditGuard current = guard;
+            if (current != null && parent == null) {
+                current.close();
+            }
         }
     }
 }
