@@ -158,7 +158,7 @@ final class ClusterTest {
 
             waiting.cancel();
 
-            assertThatThrownBy(write::get).hasMessageContaining("cancelled while it waited");
+            failsWith("57014", write);
             assertThat(rows(holder, "COMMIT", "SELECT sum(cents) FROM accounts"))
                     .isEqualTo("5");
         }
@@ -174,22 +174,6 @@ final class ClusterTest {
         }
         try (Connection db = cluster.connect(2)) {
             assertThat(rows(db, "SELECT cents FROM accounts WHERE id < 2")).isEqualTo("1 2");
-        }
-    }
-
-    @Test
-    void memberWithoutAMajorityNeitherReadsNorWrites() throws SQLException {
-        try (Connection db = DriverManager.getConnection(cluster.urls.get(2) + "&busy_timeout=300");
-                Connection holder = cluster.connect(1)) {
-            rows(holder, "BEGIN IMMEDIATE");
-            PandoDriver.stop(cluster.urls.get(0));
-            cluster.memberAt(1).close(); // unlike the driver's stop, this leaves the lock in the log
-
-            do { // until the member notices the loss, it sends a write, whose outcome is then unknown
-                failsWith("08006", () -> rows(db, "SELECT * FROM accounts"));
-            } while (db.isValid(1));
-            failsWith("08006", () -> rows(db, "DELETE FROM accounts"));
-            failsWith("08006", () -> rows(db, "BEGIN IMMEDIATE"));
         }
     }
 

@@ -6,17 +6,19 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.jdbc.internal.connection.Database;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the settings by which an application controls a connection's locks. No lease or default timeout ever ends. */
 @Tag("real-clock")
@@ -41,12 +43,98 @@ final class ConnectionSettingsTest {
         source.close();
     }
 
-    @Test
-    void poolsTestQueryTakesNoLock() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"select 1", "/* ping */ SELECT sqlite_version()", "VALUES (CURRENT_TIMESTAMP)"})
+    void queryWithoutATableTakesNoLock(String query) throws Exception {
         db.setAutoCommit(false);
-        elsewhere(() -> rows(db, "select 1")).get();
+        elsewhere(() -> rows(db, query)).get();
 
         assertThat(rows(other, "INSERT INTO t VALUES (1) RETURNING v")).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT count(*) FROM t", "SELECT 1 FROM sqlite_master", "PRAGMA user_version"})
+    void testQueryWhoseResultIsIgnoredLeavesNoTransaction(String query) throws Exception {
+        db.setAutoCommit(false);
+        elsewhere(() -> {
+                    try (Statement test = db.createStatement()) {
+                        return test.execute(query);
+                    }
+                })
+                .get();
+
+        rows(other, "INSERT INTO t VALUES (1)");
+
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void ignoredResultAfterARealReadKeepsTheLock() throws Exception {
+        db.setAutoCommit(false);
+        elsewhere(() -> {
+                    rows(db, "SELECT * FROM t");
+                    try (Statement ignored = db.createStatement()) {
+                        return ignored.execute("PRAGMA foreign_keys");
+                    }
+                })
+                .get();
+
+        failsWith("40001", () -> rows(other, "PRAGMA busy_timeout = 0", "DELETE FROM t"));
+    }
+
+    @Test
+    void transactionAfterATestQueryCanStillBeReadOnly() throws Exception {
+        db.setAutoCommit(false);
+        rows(db, "SELECT 1");
+        db.setReadOnly(true);
+        elsewhere(() -> rows(db, "SELECT * FROM t")).get();
+
+        assertThat(rows(other, "INSERT INTO t VALUES (1) RETURNING v")).isEqualTo("1");
+    }
+
+    @Test
+    void failedPrepareHoldsNeitherTheLockNorASnapshot() throws Exception {
+        db.setAutoCommit(false);
+        assertThatThrownBy(elsewhere(() -> db.prepareStatement("SELECT * FROM missing"))::get)
+                .hasMessageContaining("no such table");
+
+        rows(other, "INSERT INTO t VALUES (1)");
+
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void busyTimeoutOfZeroLimitsOnlyTheWaitForAnotherWriter() throws Exception {
+        rows(db, "PRAGMA busy_timeout = 0");
+        for (int i = 0; i < 10; i++) {
+            rows(db, "INSERT INTO t VALUES (1)", "BEGIN", "SELECT * FROM t", "UPDATE t SET v = v + 1", "COMMIT");
+        }
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("10");
+
+        elsewhere(() -> rows(other, "BEGIN IMMEDIATE")).get();
+        failsWith("40001", () -> rows(db, "DELETE FROM t"));
+    }
+
+    @Test
+    void networkTimeoutEndsAWaitForTheLockAndKeepsTheConnection() throws Exception {
+        elsewhere(() -> rows(other, "BEGIN IMMEDIATE")).get();
+        db.setNetworkTimeout(Runnable::run, 20);
+
+        failsWith("40001", () -> rows(db, "DELETE FROM t"));
+
+        assertThat(db.getNetworkTimeout()).isEqualTo(20);
+        assertThat(db.isClosed()).isFalse();
+    }
+
+    @Test
+    void transactionWaitsForOneThatAnotherThreadContinues() throws Exception {
+        Future<String> second = Sql.untilItWaitsAfter(
+                () -> rows(db, "BEGIN", "INSERT INTO t VALUES (1)"),
+                () -> rows(other, "INSERT INTO t VALUES (2)", "SELECT v FROM t"));
+
+        rows(db, "COMMIT");
+
+        assertThat(second.get()).isEqualTo("1 2");
     }
 
     @Test
@@ -60,19 +148,6 @@ final class ConnectionSettingsTest {
         assertThat(rows(other, "PRAGMA busy_timeout = 10")).isEqualTo("10");
         failsWith("40001", () -> rows(other, "BEGIN EXCLUSIVE"));
         assertThatThrownBy(() -> rows(other, "COMMIT")).hasMessageContaining("no transaction is active");
-    }
-
-    @Test
-    void connectionThatKeepsTheLockHoldsItBetweenItsTransactions() throws Exception {
-        db.setClientInfo(Database.KEEP_LOCK, "true");
-        elsewhere(() -> rows(db, "INSERT INTO t VALUES (1)")).get();
-        rows(other, "PRAGMA busy_timeout = 10");
-
-        failsWith("40001", () -> rows(other, "DELETE FROM t"));
-        db.setClientInfo(Database.KEEP_LOCK, "false");
-
-        assertThat(rows(other, "PRAGMA busy_timeout = 3600000", "DELETE FROM t RETURNING v"))
-                .isEqualTo("1");
     }
 
     @Test

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs transactions on top of a commit that a {@link Gate} keeps pending. */
 @Tag("real-clock")
@@ -96,9 +97,7 @@ final class PendingCommitsTest {
     }
 
     private static void failsWithConflict(Future<?> call) {
-        assertThatThrownBy(call::get).cause().isInstanceOfSatisfying(SQLException.class, e -> assertThat(
-                        e.getSQLState())
-                .isEqualTo("40001"));
+        failsWith("40001", call);
     }
 
     @Test
@@ -123,8 +122,7 @@ final class PendingCommitsTest {
     void commitThatBuildsOnARejectedOneFails() throws Exception {
         Connection next = connect("");
         Future<String> pending = commitBefore(next, /* isRejected= */ true);
-        assertThat(rows(next, READ)).isEqualTo("2");
-        rows(next, "UPDATE t SET v = 20");
+        assertThat(rows(next, "UPDATE t SET v = v * 10", READ)).isEqualTo("20");
         Future<String> second = untilItWaits(() -> rows(next, "COMMIT"));
 
         gate.open();
@@ -135,25 +133,90 @@ final class PendingCommitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"COMMIT,linearizable", "ROLLBACK,linearizable", "COMMIT,local", "ROLLBACK,lease"})
-    void transactionThatHasReadARejectedCommitFailsAtItsEnd(String end, String consistency) throws Exception {
-        Connection next = connect("&consistency=" + consistency);
-        Future<String> pending = commitBefore(next, /* isRejected= */ true);
-        assertThat(rows(next, READ)).isEqualTo("2");
-        Future<String> ended = untilItWaits(() -> rows(next, end));
+    @CsvSource({"false,2", "true,7"})
+    void readOfAPendingChangeWaitsForItsDecision(boolean isRejected, String value) throws Exception {
+        Connection next = connect("");
+        Future<String> unused = commitBefore(next, isRejected);
 
+        Future<String> read = untilItWaits(() -> rows(next, READ));
+        assertThat(read).isNotDone();
         gate.open();
 
-        failsWithConflict(ended);
+        assertThat(read.get()).isEqualTo(value);
+        rows(next, "ROLLBACK");
+    }
+
+    @Test
+    void readThatNoPendingCommitChangesNeitherWaitsNorFailsWithIt() throws Exception {
+        Connection next = connect("");
+        Future<String> pending = commitBefore(next, /* isRejected= */ true);
+
+        assertThat(rows(next, "SELECT count(*) FROM t")).isEqualTo("1");
+        rows(next, "ROLLBACK");
+
+        gate.open();
         failsWithConflict(pending);
-        assertThat(rows(next, READ)).isEqualTo("7");
+    }
+
+    @Test
+    void statementThatFailsOnlyOnALostCommitSucceeds() throws Exception {
+        Connection next = connect("");
+        Future<String> unused = commitBefore(next, /* isRejected= */ true);
+
+        // The absolute value of the smallest integer overflows.
+        String write = "UPDATE t SET v = iif(v = 2, abs(v - 3 - 9223372036854775807), v + 1) RETURNING v";
+        Future<String> result = untilItWaits(() -> rows(next, write));
+        gate.open();
+
+        assertThat(result.get()).isEqualTo("8");
+        rows(next, "ROLLBACK");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackOrCloseAfterALostCommitWasSeenFailsAndCloses(boolean closes) throws Exception {
+        Connection next = connect("");
+        Future<String> pending = commitBefore(next, /* isRejected= */ true);
+        assertThat(rows(next, "UPDATE t SET v = v * 10", READ)).isEqualTo("20");
+
+        Future<Boolean> ended = untilItWaits(() -> {
+            if (closes) {
+                next.close();
+            } else {
+                rows(next, "ROLLBACK");
+            }
+            return true;
+        });
+        gate.open();
+
+        failsWith("08006", ended);
+        failsWithConflict(pending);
+        assertThat(next.isClosed()).isTrue();
+    }
+
+    @Test
+    void interruptedRollbackWaitsForThePendingCommitAndSucceeds() throws Exception {
+        Connection next = connect("");
+        Future<String> pending = commitBefore(next, /* isRejected= */ false);
+        rows(next, "UPDATE t SET v = v * 10");
+
+        Future<Boolean> isStillInterrupted = untilItWaits(() -> {
+            Thread.currentThread().interrupt();
+            rows(next, "ROLLBACK");
+            return Thread.interrupted();
+        });
+        gate.open();
+
+        assertThat(isStillInterrupted.get()).isTrue();
+        pending.get();
+        assertThat(rows(next, READ)).isEqualTo("2");
     }
 
     @Test
     void transactionNeverMixesARejectedCommitWithALaterState() throws Exception {
         Connection next = connect("");
         Future<String> pending = commitBefore(next, /* isRejected= */ true);
-        assertThat(rows(next, READ)).isEqualTo("2");
+        assertThat(rows(next, "SELECT v < 5 FROM t")).isEqualTo("1");
 
         gate.open();
         service.await(new SqlService.Read(READ), "7"::equals);

@@ -10,10 +10,13 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Runs SQL in tests. */
@@ -50,6 +53,16 @@ final class Sql {
                 .isEqualTo(state));
     }
 
+    static void failsWith(String state, Future<?> call) {
+        failsWith(state, () -> {
+            try {
+                call.get();
+            } catch (ExecutionException e) {
+                throw e.getCause();
+            }
+        });
+    }
+
     /** Runs a call on a new thread. */
     static <T> Future<T> elsewhere(Callable<T> call) {
         FutureTask<T> task = new FutureTask<>(call);
@@ -59,13 +72,32 @@ final class Sql {
 
     /** Like {@link #elsewhere}, but returns only once the call has ended, or waits with a timeout. */
     static <T> Future<T> untilItWaits(Callable<T> call) {
-        FutureTask<T> task = new FutureTask<>(call);
+        return untilItWaitsAfter(() -> true, call);
+    }
+
+    /** Like {@link #untilItWaits}, on a thread that first makes another call. */
+    static <T> Future<T> untilItWaitsAfter(Callable<?> first, Callable<T> call) {
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        FutureTask<T> task = new FutureTask<>(() -> {
+            first.call();
+            hasBegun.set(true);
+            return call.call();
+        });
         Thread thread = new Thread(task);
         thread.start();
-        while (!task.isDone() && thread.getState() != Thread.State.TIMED_WAITING) {
+        while (!task.isDone() && !(hasBegun.get() && thread.getState() == Thread.State.TIMED_WAITING)) {
             Thread.onSpinWait();
         }
         return task;
+    }
+
+    /** Returns once some thread is in a step of a query on a snapshot. */
+    static void awaitRunningQuery() {
+        while (Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .noneMatch(frame -> frame.getClassName().endsWith(".SnapshotCursor"))) {
+            Thread.onSpinWait();
+        }
     }
 
     /** Returns once a member or a command waits for the lock. Keeps the holder's lease alive meanwhile. */

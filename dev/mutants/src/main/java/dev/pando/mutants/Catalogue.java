@@ -46,6 +46,7 @@ final class Catalogue {
                     CheckedEffectMutants.ALL,
                     SqlFidelityMutants.ALL,
                     DriverMutants.ALL,
+                    ConnectionMutants.ALL,
                     DeadOwnerMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,

@@ -58,8 +58,8 @@ final class DriverMutants {
                     "driver-read-needs-no-barrier",
                     "A read misses an acknowledged commit.",
                     JDBC.edit(
-                            "internal/connection/Transaction",
-                            "database.barrier(options.consistency(), options.busyTimeout());",
+                            "internal/connection/SqlTransaction",
+                            "context.database.barrier(context.options.consistency(), limits);",
                             "")),
             Mutant.of(
                     "driver-state-is-named-by-its-number",
@@ -76,18 +76,21 @@ final class DriverMutants {
                     "driver-reader-outruns-a-pending-commit",
                     "A transaction ends although a commit that it has read may still fail.",
                     JDBC.edit(
-                            "internal/connection/Transaction",
-                            "isConfirmed = Waits.awaitPending(seen, options.busyTimeout());",
-                            "isConfirmed = true;")),
+                            "internal/transaction/TransactionCore",
+                            "seen == null ? Decision.ACCEPTED : seen.decision()",
+                            "Decision.ACCEPTED")),
             Mutant.of(
                     "driver-rollback-confirms-no-read",
                     "An application acts on a commit that has failed, after its own rollback.",
-                    JDBC.edit("internal/connection/DriverBackend", "transaction.confirmReads();", "")),
+                    JDBC.edit(
+                            "internal/connection/DriverBackend",
+                            "transaction.rollBack();",
+                            "limits.requireNotStopped();")),
             Mutant.of(
                     "driver-snapshot-follows-a-rejected-commit",
                     "One transaction reads two different states.",
                     JDBC.edit(
-                            "internal/connection/Transaction",
+                            "internal/connection/SqlTransaction",
                             "seen != null && !seen.tip().equals(snapshot.head)",
                             "false")),
             Mutant.of(
@@ -97,38 +100,40 @@ final class DriverMutants {
             Mutant.of(
                     "driver-slow-statement-holds-pending-commits",
                     "A commit waits for the slow statement of a later transaction.",
-                    JDBC.edit(
-                            "internal/connection/DraftAttempt",
-                            "System.nanoTime() - startNanos > MAX_DELAY_NANOS",
-                            "false")),
+                    JDBC.edit("internal/connection/DraftAttempt", "runningNanos > MAX_DELAY_NANOS", "false")),
             Mutant.of(
                     "driver-keeps-no-lock",
                     "A lone writer pays for two commits.",
                     JDBC.edit(
-                            "internal/connection/MemberLock",
-                            "hasWaiters || pending.areLatest(stores.get())",
+                            "internal/transaction/MemberLock",
+                            "hasWaiters || pending.areLatest(view.head())",
                             "hasWaiters")),
             Mutant.of(
                     "driver-idle-member-keeps-the-lock",
                     "Writers wait for a lease after an idle member dies.",
-                    JDBC.edit("internal/connection/LockQueue", "leftNanos <= 0 || ", "")),
+                    JDBC.edit(
+                            "internal/transaction/TransactionCore",
+                            "turns.idleSinceNanos() + MAX_IDLE_NANOS",
+                            "NEVER")),
             Mutant.of(
                     "driver-kept-lock-outlives-its-lease",
                     "A lagging member reads under a lock that has expired.",
                     JDBC.edit(
-                            "internal/connection/MemberLock", "return isWithinLease() && isHeld()", "return isHeld()")),
+                            "internal/transaction/TransactionCore",
+                            "lock.state() == MemberLock.State.HELD && lock.isWithinLease(nowNanos)",
+                            "lock.state() == MemberLock.State.HELD")),
             Mutant.of(
                     "driver-kept-lock-needs-no-proof",
                     "A transaction that only reads relies on the clock alone.",
-                    JDBC.edit("internal/connection/Transaction", "!hasBarrier && claim.reliesOnClock()", "false")),
+                    JDBC.edit("internal/connection/SqlTransaction", "seen != null && needsProof()", "false")),
             Mutant.of(
                     "driver-turn-never-ends",
                     "A busy member starves the others.",
-                    JDBC.edit("internal/connection/MemberLock", "hasWaiters && hasTime", "hasWaiters")),
+                    JDBC.edit("internal/transaction/MemberLock", "hasWaiters && hasTime", "hasWaiters")),
             Mutant.of(
                     "driver-lone-write-trusts-an-outdated-error",
                     "A lagging member reports a violation that the latest state lacks.",
-                    JDBC.edit("internal/connection/Transaction", " || (mayFollowFromData && !claim.isGranted())", "")),
+                    JDBC.edit("internal/connection/SqlTransaction", " || !isOnLatestDurableState()", "")),
             Mutant.of(
                     "driver-idle-snapshot-stays-pinned",
                     "A read misses a commit of its own process.",
@@ -136,5 +141,8 @@ final class DriverMutants {
             Mutant.of(
                     "driver-read-joins-an-earlier-barrier",
                     "A read misses a commit that was acknowledged after the barrier was sent.",
-                    JDBC.edit("internal/connection/Barriers", "send(following);", "following.complete(true);")));
+                    JDBC.edit(
+                            "internal/connection/Barriers",
+                            "send(following);",
+                            "following.forEach(read -> read.complete(true));")));
 }

@@ -1,9 +1,11 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets concurrent reads share a barrier. A barrier is valid only for the reads that began before it was sent, so a read
@@ -14,49 +16,52 @@ final class Barriers {
 
     // Guarded by this.
     private boolean isInFlight;
-
-    /** The barrier that is not sent yet; null if no read waits for one. */
-    private @Nullable CompletableFuture<Boolean> next;
+    /** The reads that wait for a barrier that is not sent yet. */
+    private final Set<CompletableFuture<Boolean>> next = new LinkedHashSet<>();
 
     /** @param sender starts a barrier, and never blocks */
     Barriers(Supplier<CompletableFuture<?>> sender) {
         this.sender = sender;
     }
 
-    /** Returns a barrier that is sent after this call began. Other callers share it, so never cancel it. */
+    /** Returns a future that ends with a barrier that is sent after this call began. */
     CompletableFuture<Boolean> join() {
-        CompletableFuture<Boolean> barrier;
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
         synchronized (this) {
-            barrier = Objects.requireNonNullElseGet(next, CompletableFuture::new);
             if (isInFlight) {
-                next = barrier;
-                return barrier;
+                next.add(read);
+                return read;
             }
             isInFlight = true;
         }
-        send(barrier);
-        return barrier;
+        send(List.of(read));
+        return read;
     }
 
-    private void send(CompletableFuture<Boolean> barrier) {
+    /** Forgets a read that has given up, so that a long outage does not collect them. */
+    synchronized void leave(CompletableFuture<Boolean> read) {
+        next.remove(read);
+    }
+
+    private void send(List<CompletableFuture<Boolean>> reads) {
         CompletableFuture<?> unused = sender.get().whenComplete((value, failure) -> {
-            CompletableFuture<Boolean> following = takeNext();
-            if (following != null) {
+            List<CompletableFuture<Boolean>> following = takeNext();
+            if (!following.isEmpty()) {
                 send(following);
             }
             if (failure == null) {
-                barrier.complete(true);
+                reads.forEach(read -> read.complete(true));
             } else {
-                barrier.completeExceptionally(failure);
+                reads.forEach(read -> read.completeExceptionally(failure));
             }
         });
     }
 
-    /** Passes the place of a barrier that has ended to the next one, if there is one. */
-    private synchronized @Nullable CompletableFuture<Boolean> takeNext() {
-        CompletableFuture<Boolean> following = next;
-        next = null;
-        isInFlight = following != null;
+    /** Passes the place of a barrier that has ended to the next one, if any read waits for that. */
+    private synchronized List<CompletableFuture<Boolean>> takeNext() {
+        List<CompletableFuture<Boolean>> following = new ArrayList<>(next);
+        next.clear();
+        isInFlight = !following.isEmpty();
         return following;
     }
 }

@@ -2,12 +2,14 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.Consistency;
 import dev.pando.Member;
-import dev.pando.RaftException;
 import dev.pando.internal.service.AppliedBarrier;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.jdbc.internal.store.PlainFiles;
 import dev.pando.jdbc.internal.store.Snapshot;
+import dev.pando.jdbc.internal.transaction.Deadlines;
+import dev.pando.jdbc.internal.transaction.Failure;
+import dev.pando.jdbc.internal.transaction.TransactionCore;
 import dev.pando.service.ServiceClient;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.Link;
@@ -18,22 +20,23 @@ import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** What the connections of one member share. Thread-safe. */
 public final class Database {
     /**
-     * The client info with which a connection keeps the write lock between its transactions. Such a connection waits for
-     * other holders without a timeout.
+     * The client info with which a connection keeps the write lock between its transactions. See {@link
+     * dev.pando.jdbc.internal.transaction.MigrationLock}.
      */
     public static final String KEEP_LOCK = "pando.keep-lock";
 
@@ -42,20 +45,22 @@ public final class Database {
     /** The most that a command and its effect add to a transaction's changes. */
     private static final int OVERHEAD_BYTES = 4 << 10;
 
-    final PendingCommits pending;
-    final LockQueue queue;
+    final DriverEnvironment environment;
+    final TransactionRunner transactions;
+    final long leaseNanos;
 
     /** A command has the changes in Base64. */
     final int maxChangeBytes;
 
-    private final Member member;
+    private final LocalView view;
     private final ServiceClient client;
-    private final MemberLock lock;
-    private final Supplier<DriverStore> stores;
     private final DatabaseOptions options;
+    private final Barriers byQuorum = new Barriers(() -> startBarrier(Consistency.LINEARIZABLE));
+    private final Barriers byLease = new Barriers(() -> startBarrier(Consistency.LEASE));
+    private final Barriers byQuery = new Barriers(() -> startQuery(Consistency.LINEARIZABLE));
 
-    private final Barriers byQuorum;
-    private final Barriers byLease;
+    /** The tags of a member's commits are consecutive from a random start, so they differ from those of other members. */
+    private final AtomicLong tags;
 
     /** The last store that has passed a barrier. One that has replaced it may lack commits that the member had. */
     private volatile DriverStore caughtUp;
@@ -66,77 +71,115 @@ public final class Database {
     /** @param stores returns the store that the member has opened last */
     public Database(
             Member member, Supplier<DriverStore> stores, DatabaseOptions options, int maxEntryBytes, Duration lease) {
-        this.member = member;
-        this.stores = stores;
+        this(member, stores, options, maxEntryBytes, lease, new RealEnvironment());
+    }
+
+    public Database(
+            Member member,
+            Supplier<DriverStore> stores,
+            DatabaseOptions options,
+            int maxEntryBytes,
+            Duration lease,
+            DriverEnvironment environment) {
+        this.environment = environment;
+        this.view = new LocalView(member, stores);
         this.options = options;
         this.client = stores.get().service.of(member);
         this.maxChangeBytes = (maxEntryBytes - OVERHEAD_BYTES) / 4 * 3;
-        String run = Long.toHexString(new SecureRandom().nextLong());
-        this.pending = new PendingCommits(client);
-        this.lock = new MemberLock(
-                client, pending, member.self().address() + " " + run, lease, stores, () -> member.readiness()
-                        .isReady());
-        this.queue = new LockQueue(lock, pending);
-        this.byQuorum = new Barriers(() -> startBarrier(Consistency.LINEARIZABLE));
-        this.byLease = new Barriers(() -> startBarrier(Consistency.LEASE));
+        this.leaseNanos = CallLimits.nanosOf(lease);
+        this.tags = new AtomicLong(environment.randomLong());
+        String owner = member.self().address() + " " + Long.toHexString(environment.randomLong());
+        TransactionCore core = new TransactionCore(owner, leaseNanos, view);
+        this.transactions = new TransactionRunner(core, client, view, environment);
         this.caughtUp = stores.get();
     }
 
-    private CompletableFuture<?> startBarrier(Consistency consistency) {
-        return ((AppliedBarrier) member)
-                .awaitApplied(consistency == Consistency.LEASE)
-                .thenCompose(isHealthy -> isHealthy
-                        ? CompletableFuture.completedFuture("")
-                        : client.readAsync(new DriverService.Holder(), consistency));
+    long nextTag() {
+        return tags.incrementAndGet();
     }
 
-    private void awaitQuery(Duration timeout) throws SQLException {
-        try {
-            String unused = client.read(new DriverService.Holder(), Consistency.LINEARIZABLE, timeout);
-        } catch (RaftException e) {
-            throw Errors.unavailable(e);
+    /** After an unknown outcome, an application reads to find out more. A barrier therefore waits for that commit. */
+    private CompletableFuture<?> startBarrier(Consistency consistency) {
+        CompletableFuture<?> abandoned = transactions.abandonedCommits();
+        if (!abandoned.isDone()) {
+            return abandoned.handle((result, failure) -> true).thenCompose(decided -> startBarrier(consistency));
         }
+        return ((AppliedBarrier) view.member())
+                .awaitApplied(consistency == Consistency.LEASE)
+                .thenCompose(isHealthy -> isHealthy ? CompletableFuture.completedFuture("") : startQuery(consistency));
+    }
+
+    private CompletableFuture<String> startQuery(Consistency consistency) {
+        return client.readAsync(new DriverService.Holder(), consistency);
     }
 
     /** Returns the open store. While the member replaces it, this waits. It fails if the member has stopped or halted. */
-    DriverStore store(Duration timeout) throws SQLException {
-        DriverStore latest = stores.get();
+    DriverStore store(CallLimits limits) throws SQLException {
+        DriverStore latest = view.stores().get();
         while (!latest.equals(caughtUp) || latest.writer.isClosed()) {
-            awaitQuery(timeout);
+            await(byQuery, limits);
             caughtUp = latest;
-            latest = stores.get();
+            latest = view.stores().get();
         }
         return latest;
     }
 
     /** Returns once the local store has every commit that was acknowledged before the call, unless it is local. */
-    void barrier(Consistency consistency, Duration timeout) throws SQLException {
+    void barrier(Consistency consistency, CallLimits limits) throws SQLException {
         if (consistency != Consistency.LOCAL) {
-            Waits.await((consistency == Consistency.LEASE ? byLease : byQuorum).join(), timeout);
+            await(consistency == Consistency.LEASE ? byLease : byQuorum, limits);
         }
+    }
+
+    private void await(Barriers barriers, CallLimits limits) throws SQLException {
+        Thread thread = Thread.currentThread();
+        Deadlines deadlines = Deadlines.of(limits.caller(), environment.nowNanos());
+        CompletableFuture<Boolean> barrier = barriers.join();
+        CompletableFuture<?> unused = barrier.whenComplete((value, failure) -> environment.unpark(thread));
+        limits.await(stop -> {
+            if (barrier.isDone()) {
+                return 0;
+            }
+            long nowNanos = environment.nowNanos();
+            Failure failure = deadlines.check(Deadlines.Wait.BARRIER, stop, view.health(), nowNanos);
+            if (failure != null) {
+                barriers.leave(barrier);
+                throw Errors.of(failure, /* cause= */ null, limits, view);
+            }
+            return deadlines.nanosUntilCheck(stop, nowNanos);
+        });
+        try {
+            barrier.join();
+        } catch (CompletionException e) {
+            throw errorOf(Errors.causeOf(e));
+        }
+    }
+
+    /** Returns the error for an exception of the member or its store, in a call that has changed nothing. */
+    SQLException errorOf(Throwable failure) {
+        return Errors.ofMember(failure, view.readiness());
     }
 
     /** See {@link DriverStore#onLockChange}. */
     public void onLockChange() {
-        lock.onChange();
-        queue.onLockChange();
+        transactions.onApplied();
     }
 
     /** Called before the member stops, so that other members need not wait for its lease. */
     public void releaseLock() {
-        lock.release();
+        transactions.releaseLock();
     }
 
-    /** Pins the applied state. See {@link Snapshots#take}. */
-    Snapshot takeSnapshot(Recording.State connection, BooleanSupplier shouldStop, Duration timeout)
+    /** Pins the applied state. See {@link dev.pando.jdbc.internal.store.Snapshots#take}. */
+    Snapshot takeSnapshot(Recording.State connection, BooleanSupplier shouldStop, CallLimits limits)
             throws SQLException {
         while (true) {
-            DriverStore current = store(timeout);
+            DriverStore current = store(limits);
             Snapshot snapshot;
             try {
                 snapshot = current.snapshots.take(connection, shouldStop);
             } catch (RuntimeException e) {
-                throw Errors.unavailable(e);
+                throw errorOf(e);
             }
             if (snapshot != null) {
                 return snapshot;
@@ -145,9 +188,10 @@ public final class Database {
     }
 
     /** Writes the latest state to a new, plain SQLite file. */
-    public void export(Path file, Duration timeout) throws SQLException {
-        barrier(Consistency.LINEARIZABLE, timeout);
-        Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, timeout);
+    public void export(Path file, Duration busyTimeout) throws SQLException {
+        CallLimits limits = new CallLimits(environment, busyTimeout);
+        barrier(Consistency.LINEARIZABLE, limits);
+        Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, limits);
         try {
             PlainFiles.export(snapshot, file);
         } catch (IOException e) {
@@ -158,7 +202,7 @@ public final class Database {
     }
 
     boolean canServe() {
-        return member.readiness().isReady();
+        return view.readiness().isReady();
     }
 
     public Connection connect(ConnectionOptions connection) throws SQLException {
@@ -184,9 +228,9 @@ public final class Database {
 
     /** Waits until the application has closed all connections, or the timeout has passed. */
     public synchronized void awaitUnused(Duration timeout) throws InterruptedException {
-        long endNanos = System.nanoTime() + timeout.toNanos();
-        while (openConnections > 0 && endNanos - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+        long endNanos = environment.nowNanos() + timeout.toNanos();
+        while (openConnections > 0 && endNanos - environment.nowNanos() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - environment.nowNanos());
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.connection;
 import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.Drafter;
 import dev.pando.jdbc.internal.store.DriverStore;
+import dev.pando.jdbc.internal.transaction.Proposal;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.transactional.RecordedDatabase;
 import dev.pando.sqlite.internal.transactional.Recording;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Draft implements Drafter {
     private final Database database;
+    private final CallLimits limits;
     private final Recording.State start;
     private final DraftAttempt attempt;
     private final SnapshotReads earlierReads;
-    private final LockQueue.Claim claim;
-    private final Duration timeout;
+    private final Owner owner;
     private final History<Seen> steps = new History<>();
 
     /** Steps without a result, such as savepoints, that run before the next one with a result. */
@@ -47,46 +47,52 @@ final class Draft implements Drafter {
     /** The time that the steps have taken, which the leader and then this member need again. */
     private long workNanos;
 
-    /** Whether the transaction has no lock, so that a slow statement would delay the commits of other members. */
-    private boolean isGuess;
+    /** The transaction of a draft. */
+    interface Owner {
+        /** Returns whether the transaction has no lock, so that a slow statement would delay other members' commits. */
+        boolean isGuess();
 
-    private record Seen(Step<?> step, String digest) {}
+        /** Notes that the transaction is active. */
+        void touch();
+
+        /** Waits until the leader has decided some commits. */
+        void awaitDecision(Chain chain) throws SQLException;
+    }
+
+    private record Seen(Step<?> step, long dateMs, String digest) {}
 
     private interface Work<T> {
-        T run(Recording current) throws SQLException;
+        T run(Recording current, long dateMs) throws SQLException;
     }
 
-    /** @param shouldStop called often while a statement runs */
     Draft(
             Database database,
+            CallLimits limits,
             Recording.State start,
             SnapshotReads earlierReads,
-            LockQueue.Claim claim,
-            ConnectionOptions options,
-            BooleanSupplier shouldStop) {
+            Duration statementTimeout,
+            Owner owner) {
         this.database = database;
+        this.limits = limits;
         this.start = start;
         this.earlierReads = earlierReads;
-        this.claim = claim;
-        this.timeout = options.busyTimeout();
-        this.attempt = new DraftAttempt(
-                database.maxChangeBytes,
-                options.statementTimeout(),
-                () -> isStoreClosed() || shouldStop.getAsBoolean());
+        this.owner = owner;
+        this.attempt = new DraftAttempt(database, statementTimeout, this::stopError);
     }
 
-    private boolean isStoreClosed() {
-        return store != null && store.writer.isClosed();
+    private @Nullable SQLException stopError() {
+        owner.touch();
+        return store != null && store.writer.isClosed() ? Errors.cancelled() : limits.stopError();
     }
 
-    /** Returns the state that the application has seen through this draft; null if it has seen none. */
+    /** Returns the state on which the draft's steps have had their results; null if it has none. */
     @Nullable Chain base() {
         return steps.isEmpty() ? null : base;
     }
 
-    /** Makes a slow statement fail with a conflict. */
-    void markAsGuess() {
-        isGuess = true;
+    /** Returns the state on which the latest call has run. */
+    Chain beneath() {
+        return Objects.requireNonNull(base);
     }
 
     void defer(Consumer<Backend> action) {
@@ -102,45 +108,53 @@ final class Draft implements Drafter {
      * @throws SQLException if the transaction cannot continue. The step's own error is in the outcome
      */
     <T> Outcome<T> run(Step<T> step) throws SQLException {
-        return onWriter(current -> runAndKeep(current, step));
+        return onWriter((current, dateMs) -> runAndKeep(current, step, dateMs));
     }
 
     /** Like {@link #run}, but returns an empty value if no commit is pending, or the step has waited for them. */
     <T> Optional<Outcome<T>> runIfPending(Step<T> step) throws SQLException {
         while (true) {
-            DriverStore current = database.store(timeout);
-            Chain chain = database.pending.on(current);
+            DriverStore current = database.store(limits);
+            Chain chain = database.transactions.chainOn(current);
             if (chain.isEmpty()) {
                 return Optional.empty();
             }
-            Optional<Outcome<T>> outcome = tryOn(current, chain, restored -> runAndKeep(restored, step));
+            Optional<Outcome<T>> outcome =
+                    tryOn(current, chain, (restored, dateMs) -> runAndKeep(restored, step, dateMs));
             if (outcome.isPresent()) {
                 return outcome;
             }
         }
     }
 
-    private <T> Outcome<T> runAndKeep(Recording current, Step<T> step) {
-        long startNanos = System.nanoTime();
-        Outcome<T> outcome = runOn(current, step);
+    private <T> Outcome<T> runAndKeep(Recording current, Step<T> step, long dateMs) {
+        long startNanos = database.environment.nowNanos();
+        Outcome<T> outcome = runOn(current, step, dateMs);
         if (!outcome.isRepeatable()) {
             attempt.yieldToCommits(); // a result that is too large for the heap can still stream from a snapshot
         }
-        workNanos += System.nanoTime() - startNanos;
-        steps.add(new Seen(step, outcome.digest()), step);
+        workNanos += database.environment.nowNanos() - startNanos;
+        steps.add(new Seen(step, dateMs, outcome.digest()), step);
         return outcome;
     }
 
-    /** Like {@link #run}, for a step whose result tells the application nothing about the data. */
+    /** Removes the latest step, whose outcome the application has not seen. */
+    void retract(Step<?> last) {
+        steps.removeLast(last);
+        discard();
+        recording = null;
+    }
+
+    /** Like {@link #run}, for a step that need not give the same result on a later state. */
     <T> Outcome<T> peek(Step<T> step) throws SQLException {
-        return onWriter(current -> runOn(current, step));
+        return onWriter((current, dateMs) -> runOn(current, step, dateMs));
     }
 
     /** Returns the transaction's changes, which are empty if all writes were undone. The next draft builds on them. */
     Proposal finish() throws SQLException {
-        return onWriter(current -> {
+        return onWriter((current, dateMs) -> {
             byte[] changes = current.finish(attempt.dateMs());
-            Proposal proposal = Proposal.of(Objects.requireNonNull(base).tip(), attempt.dateMs(), changes, workNanos);
+            Proposal proposal = new Proposal(beneath().tip(), database.nextTag(), attempt.dateMs(), changes, workNanos);
             if (!proposal.isEmpty()) {
                 Objects.requireNonNull(store).writer.keepAs(proposal.head());
             }
@@ -150,8 +164,8 @@ final class Draft implements Drafter {
 
     private <T> T onWriter(Work<T> work) throws SQLException {
         while (true) {
-            DriverStore current = database.store(timeout);
-            Optional<T> result = tryOn(current, database.pending.on(current), work);
+            DriverStore current = database.store(limits);
+            Optional<T> result = tryOn(current, database.transactions.chainOn(current), work);
             if (result.isPresent()) {
                 return result.get();
             }
@@ -162,38 +176,40 @@ final class Draft implements Drafter {
     private <T> Optional<T> tryOn(DriverStore current, Chain chain, Work<T> work) throws SQLException {
         Optional<T> result = chain.mayGrow(start.hasForeignKeys()) ? borrow(current, chain, work) : Optional.empty();
         if (result.isEmpty()) {
-            claim.awaitDecision(chain);
+            owner.awaitDecision(chain);
         }
         return result;
     }
 
     private <T> Optional<T> borrow(DriverStore current, Chain chain, Work<T> work) throws SQLException {
-        attempt.startStatement();
+        long dateMs = database.environment.dateMs();
+        attempt.startStatement(dateMs);
         try {
             return current.writer.lendTo(this, chain, (writer, beneath, hasDraft) -> {
-                attempt.setDelaysCommits(isGuess || !beneath.isEmpty());
-                attempt.startStatement();
+                attempt.setDelaysCommits(owner.isGuess() || !beneath.isEmpty());
+                attempt.startStatement(dateMs);
                 Recording restored = hasDraft ? Objects.requireNonNull(recording) : restore(current, writer, beneath);
+                base = beneath;
                 while (!deferred.isEmpty()) {
-                    runAndKeep(restored, deferred.element());
+                    runAndKeep(restored, deferred.element(), dateMs);
                     deferred.remove();
                 }
-                return work.run(restored);
+                return work.run(restored, dateMs);
             });
         } catch (RuntimeException e) {
             recording = null;
-            if (isGuess && attempt.hasYielded()) {
+            if (owner.isGuess() && attempt.hasYielded()) {
                 throw Errors.conflict("The statement needs the write lock.");
             }
             if (current.writer.isClosed() || attempt.hasYielded()) {
                 return Optional.empty();
             }
-            throw Objects.requireNonNullElse(attempt.exceeded(), Errors.unavailable(e));
+            throw Objects.requireNonNullElseGet(attempt.exceeded(), () -> database.errorOf(e));
         }
     }
 
-    private <T> Outcome<T> runOn(Recording current, Step<T> step) {
-        attempt.startStatement();
+    private <T> Outcome<T> runOn(Recording current, Step<T> step, long dateMs) {
+        attempt.startStatement(dateMs);
         return Outcome.of(step, current.pool(), current.backend());
     }
 
@@ -205,14 +221,14 @@ final class Draft implements Drafter {
             return earlier;
         }
         store = current;
-        attempt.begin();
+        attempt.begin(current.protocolLevel());
         Recording fresh = writer.record(attempt, start);
         recording = fresh;
         boolean isSame = repeatOn(fresh, beneath);
         if (!isSame) {
+            recording = null;
             throw Errors.outdatedReads();
         }
-        base = beneath;
         return fresh;
     }
 
@@ -221,13 +237,20 @@ final class Draft implements Drafter {
         if (!steps.isComplete()) {
             return false;
         }
-        boolean isSame = earlierReads.holdAt(beneath.tip(), step -> runOn(fresh, step));
+        long nowMs = attempt.statementDateMs();
+        boolean isSame = earlierReads.holdAt(beneath.tip(), step -> runOn(fresh, step, nowMs));
         List<Seen> seen = steps.entries();
         for (int i = 0; i < seen.size() && isSame; i++) {
-            Outcome<?> again = runOn(fresh, seen.get(i).step);
+            Outcome<?> again = runOn(fresh, seen.get(i).step, seen.get(i).dateMs);
             isSame = again.isRepeatable() && again.digest().equals(seen.get(i).digest);
         }
         return isSame;
+    }
+
+    @Override
+    public void whileWaiting() throws SQLException {
+        owner.touch();
+        limits.requireNotStopped();
     }
 
     @Override

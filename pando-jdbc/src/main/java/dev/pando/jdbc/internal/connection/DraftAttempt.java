@@ -1,40 +1,38 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.CommandRejectedException;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.store.Attempt;
-import java.security.SecureRandom;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock, the random numbers and the limits of a {@link Draft}. A draft that is built again gets the same date and
+ * The clock, the random numbers and the limits of a {@link Draft}. A draft that is built again gets the same dates and
  * the same random numbers. One thread uses it at a time.
  */
 final class DraftAttempt implements Attempt {
-    private static final SecureRandom RANDOM = new SecureRandom();
-
     /** How long a statement may keep the member from applying earlier commits, whose callers wait. */
     private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final int maxChangeBytes;
+    private final Database database;
+    private final DriverEnvironment environment;
     private final Duration timeout;
 
-    /** Called often while a statement runs. */
-    private final BooleanSupplier shouldStop;
+    /** Called often while a statement runs. Returns the error with which it must stop, or null. */
+    private final Supplier<@Nullable SQLException> stopError;
 
     private final List<Long> generated = new ArrayList<>();
 
     /** 0 until the first draft begins. */
     private long dateMs;
 
+    private long statementDateMs;
+    private int protocolLevel;
     private int position;
     private long startNanos;
     private boolean delaysCommits;
@@ -45,14 +43,17 @@ final class DraftAttempt implements Attempt {
     /** The error for the limit that the transaction has exceeded; null if there is none. */
     private @Nullable SQLException exceeded;
 
-    DraftAttempt(int maxChangeBytes, Duration timeout, BooleanSupplier shouldStop) {
-        this.maxChangeBytes = maxChangeBytes;
+    DraftAttempt(Database database, Duration timeout, Supplier<@Nullable SQLException> stopError) {
+        this.database = database;
+        this.environment = database.environment;
         this.timeout = timeout;
-        this.shouldStop = shouldStop;
+        this.stopError = stopError;
     }
 
-    void startStatement() {
-        startNanos = System.nanoTime();
+    /** @param readDateMs what the statement's time functions return */
+    void startStatement(long readDateMs) {
+        statementDateMs = readDateMs;
+        startNanos = environment.nowNanos();
         exceeded = null;
         hasYielded = false;
     }
@@ -73,9 +74,11 @@ final class DraftAttempt implements Attempt {
         }
     }
 
-    void begin() {
+    /** @param level the protocol level that the cluster has committed */
+    void begin(int level) {
         if (dateMs == 0) {
-            dateMs = System.currentTimeMillis();
+            dateMs = statementDateMs;
+            protocolLevel = level;
         }
         position = 0;
     }
@@ -90,15 +93,20 @@ final class DraftAttempt implements Attempt {
     }
 
     @Override
+    public long statementDateMs() {
+        return statementDateMs;
+    }
+
+    @Override
     public int protocolLevel() {
-        return FeatureLevel.CHECKED_EFFECTS;
+        return protocolLevel;
     }
 
     @Override
     public RandomGenerator random() {
         return () -> {
             if (position == generated.size()) {
-                generated.add(RANDOM.nextLong());
+                generated.add(environment.randomLong());
             }
             position++;
             return generated.get(position - 1);
@@ -112,33 +120,28 @@ final class DraftAttempt implements Attempt {
 
     @Override
     public void checkLimits(long changeBytes) {
+        long runningNanos = environment.nowNanos() - startNanos;
         if (exceeded == null) {
-            exceeded = findExceeded(changeBytes);
+            exceeded = findExceeded(changeBytes, runningNanos);
         }
         if (exceeded != null) {
             throw new CommandRejectedException(String.valueOf(exceeded.getMessage()));
         }
-        if (System.nanoTime() - startNanos > MAX_DELAY_NANOS) {
+        if (runningNanos > MAX_DELAY_NANOS) {
             yieldToCommits();
         }
     }
 
-    private @Nullable SQLException findExceeded(long changeBytes) {
-        if (changeBytes > maxChangeBytes) {
+    private @Nullable SQLException findExceeded(long changeBytes, long runningNanos) {
+        if (changeBytes > database.maxChangeBytes) {
             return new SQLException(
-                    "The transaction's statements and values exceed " + maxChangeBytes + " bytes, so it"
+                    "The transaction's statements and values exceed " + database.maxChangeBytes + " bytes, so it"
                             + " was rolled back. Commit more often, or raise max-entry-size on all members.",
                     "54000");
         }
-        if (System.nanoTime() - startNanos > timeout.toNanos()) {
-            return new SQLTimeoutException(
-                    "The statement has run for more than " + timeout.toMillis() + " ms, so its"
-                            + " transaction was rolled back. Work in smaller steps, or raise statement-timeout.",
-                    "57014");
+        if (runningNanos > CallLimits.nanosOf(timeout)) {
+            return Errors.statementTimeout(timeout.toMillis());
         }
-        boolean stops = shouldStop.getAsBoolean();
-        return stops
-                ? new SQLException("The statement was cancelled, and its transaction was rolled back.", "57014")
-                : null;
+        return stopError.get();
     }
 }

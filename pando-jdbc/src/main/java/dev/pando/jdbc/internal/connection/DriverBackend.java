@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.Consistency;
+import dev.pando.jdbc.internal.transaction.MigrationLock;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
@@ -15,15 +16,14 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 
 /**
- * Runs the statements of one connection, each in its {@link Transaction}. The JDBC layer of {@code pando-sqlite} calls
+ * Runs the statements of one connection, each in its {@link SqlTransaction}. The JDBC layer of {@code pando-sqlite} calls
  * it, one thread at a time.
  *
  * <p>A statement may run on a snapshot or on a draft, and a prepared one outlives both. What the application prepares is
@@ -34,12 +34,16 @@ final class DriverBackend implements Backend {
     private static final Pattern OWN_SETTING = Pattern.compile(
             "(?i)PRAGMA\\s+(?:\\w+\\.)?(foreign_keys|recursive_triggers|legacy_alter_table|query_only|busy_timeout)\\s*;?");
 
-    /** A query that reads no table and calls no function, such as {@code SELECT 1}. */
-    private static final Pattern CONSTANT =
-            Pattern.compile("(?i)(SELECT|VALUES)\\s*\\(?\\s*(\\d+|'\\w*')\\s*\\)?(\\s+AS\\s+\\w+)?\\s*;?");
+    /** A query without these words reads no table. */
+    private static final Pattern TABLE_ACCESS = Pattern.compile("(?i)\\b(FROM|IN)\\b");
+
+    /** For how many leases one query renews the lock. An endless one then loses it, like a stalled transaction. */
+    private static final int MAX_QUERY_LEASES = 3;
 
     private final Database database;
     private final ConnectionOptions options;
+    private final CallLimits limits;
+    private final SqlTransaction.Context context;
     private final Runnable onClose;
 
     private boolean hasForeignKeys;
@@ -48,84 +52,93 @@ final class DriverBackend implements Backend {
     private long changedRows;
     private boolean isQueryOnly;
 
-    /** How long a statement without a timeout of its own waits for the write lock. */
-    private Duration busyTimeout;
-
-    /** How long the latest statement waits for it. */
-    private Duration lockTimeout;
-
     private boolean isReadOnly;
     private boolean isInTransaction;
 
     /** Null until a statement needs it, and always in auto-commit mode. */
-    private @Nullable Transaction transaction;
+    private @Nullable SqlTransaction transaction;
 
-    /** The transaction of the latest statement, which another thread may cancel. */
-    private volatile @Nullable Transaction running;
+    /** The number of statements in that transaction. */
+    private int statements;
 
-    /** The claim of all transactions while {@link Database#KEEP_LOCK} is set; otherwise null. */
-    private LockQueue.@Nullable Claim kept;
+    /** That number before the latest statement, which may not be part of the transaction. */
+    private int statementsBefore;
 
-    private volatile boolean isCancelled;
+    /** Null unless {@link Database#KEEP_LOCK} is set. */
+    private @Nullable MigrationLock migration;
 
     DriverBackend(Database database, ConnectionOptions options, Runnable onClose) {
         this.database = database;
         this.options = options;
+        this.limits = new CallLimits(database.environment, options.busyTimeout());
+        OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
+        this.context = new SqlTransaction.Context(database, options, limits, snapshots);
         this.onClose = onClose;
         this.hasForeignKeys = options.hasForeignKeys();
         this.settings = options.settings();
-        this.busyTimeout = options.busyTimeout();
-        this.lockTimeout = busyTimeout;
     }
 
-    private interface Work<T extends @Nullable Object> {
-        T run(Transaction current) throws SQLException;
+    private interface Work<T> {
+        T run(SqlTransaction current) throws SQLException;
     }
 
-    private Transaction newTransaction() {
+    /** Called often while a statement runs on a snapshot. */
+    private boolean shouldStopQuery() {
+        if (transaction != null && limits.runningNanos() < MAX_QUERY_LEASES * database.leaseNanos) {
+            transaction.touch();
+        }
+        return limits.stopError() != null;
+    }
+
+    private SqlTransaction newTransaction() {
         Recording.State start = new Recording.State(hasForeignKeys, settings, lastRowId, changedRows);
-        Transaction created = new Transaction(database, options, start, () -> isCancelled, kept);
-        running = created;
-        return created;
+        return new SqlTransaction(context, start, migration);
     }
 
-    private Transaction openTransaction() {
+    private SqlTransaction openTransaction() {
         if (transaction == null) {
             transaction = newTransaction();
         }
         return transaction;
     }
 
-    /** Runs work in the open transaction, or else in one of its own. */
-    private <T extends @Nullable Object> T run(Work<T> work) throws SQLException {
-        if (HandlerScope.isInHandler()) {
-            throw new SQLException(
-                    "A handler cannot use a connection of the driver, which would wait for that handler. Use the"
-                            + " connection that the handler receives, or Sqlite.dataSource().",
-                    "55006");
-        }
-        isCancelled = false;
-        if (isInTransaction) {
-            Transaction current = openTransaction();
-            current.setLockTimeout(lockTimeout);
-            if (!isReadOnly) {
-                current.lockForReads();
-            }
-            return work.run(current);
-        }
-        return runAlone(work);
+    private boolean isStarted() {
+        return transaction != null && transaction.isStarted();
     }
 
-    private <T extends @Nullable Object> T runAlone(Work<T> work) throws SQLException {
-        Transaction alone = newTransaction();
-        alone.setLockTimeout(lockTimeout);
+    /** Returns whether a read takes the write lock, if it is the first statement of its transaction. */
+    private boolean locksForReads() {
+        return isInTransaction && !isReadOnly;
+    }
+
+    /** Runs work in the open transaction, or else in one of its own. */
+    private <T> T run(Work<T> work) throws SQLException {
+        if (!isInTransaction) {
+            return runAlone(work);
+        }
+        requireNoHandler();
+        statements++;
+        return work.run(openTransaction());
+    }
+
+    private <T> T runAlone(Work<T> work) throws SQLException {
+        requireNoHandler();
+        SqlTransaction alone = newTransaction();
         try {
             T result = work.run(alone);
             alone.commit();
             return result;
         } finally {
-            alone.end();
-            running = null;
+            alone.close();
+        }
+    }
+
+    private static void requireNoHandler() throws SQLException {
+        if (HandlerScope.isInHandler()) {
+            throw new SQLException(
+                    "A handler cannot use a connection of the driver, which would wait for that handler. Use the"
+                            + " connection that the handler receives, or Sqlite.dataSource().",
+                    "55006");
         }
     }
 
@@ -147,29 +160,47 @@ final class DriverBackend implements Backend {
         if (!isQuery && !parsed.isWrite()) {
             return pool.take(sql);
         }
-        Optional<Compiled.Shape> known = run(current -> Optional.ofNullable(current.tryToDescribe(parsed.text())));
-        return pool.takeStandIn(sql, parsed, known.isPresent() ? known.get() : describeLatest(parsed));
+        requireNoHandler();
+        SqlTransaction current = transaction != null ? transaction : newTransaction();
+        Compiled.Shape known = current.tryToDescribe(parsed.text());
+        return pool.takeStandIn(sql, parsed, known != null ? known : describeLatest(parsed));
     }
 
-    /** This member may lag behind, so only a real read proves an error. A write needs that whatever the consistency. */
+    /**
+     * This member may lag behind, so only a real read proves an error. A write needs that whatever the consistency. A
+     * pool does not roll back after a failed prepare, so that read starts no transaction.
+     */
     private Compiled.Shape describeLatest(ParsedSql statement) throws SQLException {
-        if (statement.isWrite() && options.consistency() == Consistency.LOCAL) {
-            database.barrier(Consistency.LINEARIZABLE, options.busyTimeout());
+        Work<Compiled.Shape> read = current -> current.read(Step.describing(statement.text()), /* locks= */ false);
+        if (isStarted()) {
+            return run(read);
         }
-        return run(current -> current.read(Step.describing(statement.text())));
+        if (statement.isWrite() && options.consistency() == Consistency.LOCAL) {
+            database.barrier(Consistency.LINEARIZABLE, limits);
+        }
+        return runAlone(read);
     }
 
     @Override
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
         String sql = OwnTables.hideIn(statement.parsed.text());
-        Work<Opened> query = current -> current.open(sql, values, maxRows);
-        // A pool tests its idle connections with such a query, and never ends that transaction.
-        return isInTransaction && !isStarted() && CONSTANT.matcher(sql).matches() ? runAlone(query) : run(query);
+        // A pool tests its idle connections with a query such as SELECT 1, and never ends that transaction.
+        if (isInTransaction && !isStarted() && !TABLE_ACCESS.matcher(sql).find()) {
+            return runAlone(alone -> alone.open(sql, values, maxRows, /* locks= */ false));
+        }
+        return run(current -> current.open(sql, values, maxRows, locksForReads()));
     }
 
-    private boolean isStarted() {
-        return transaction != null && transaction.isStarted();
+    /** Any other test query shows the pool nothing, because it ignores the result. So no transaction has begun. */
+    @Override
+    public Runnable ifResultIsIgnored() {
+        SqlTransaction current = statementsBefore == 0 && statements == 1 ? transaction : null;
+        return () -> {
+            if (current != null && current.equals(transaction) && statements == 1 && current.hasOnlyRead()) {
+                endTransaction();
+            }
+        };
     }
 
     @Override
@@ -181,13 +212,13 @@ final class DriverBackend implements Backend {
             Rows.Column column = Rows.Column.ofInteger(name.equals("busy_timeout") ? "timeout" : name);
             return new Rows(List.of(column), List.of(Collections.<@Nullable Object>singletonList(valueOf(name))));
         }
-        return run(current -> current.read(Step.reading(statement.parsed.text(), values, 0)))
+        return run(current -> current.read(Step.reading(statement.parsed.text(), values, 0), locksForReads()))
                 .rows();
     }
 
     private long valueOf(String pragma) {
         return switch (pragma) {
-            case "busy_timeout" -> busyTimeout.toMillis();
+            case "busy_timeout" -> limits.busyTimeout().toMillis();
             case "query_only" -> isQueryOnly ? 1 : 0;
             case "foreign_keys" -> hasForeignKeys ? 1 : 0;
             default -> Setting.valueOf(pragma.toUpperCase(Locale.ROOT)).isOnIn(settings) ? 1 : 0;
@@ -195,7 +226,8 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    public void beforeStatement(ParsedSql statement, int timeoutSeconds) throws SQLException {
+    public void beforeStatement(ParsedSql statement) throws SQLException {
+        statementsBefore = statements;
         if (isQueryOnly && statement.isWrite()) {
             throw new SQLException("attempt to write a readonly database", "25006", Codes.SQLITE_READONLY);
         }
@@ -203,9 +235,8 @@ final class DriverBackend implements Backend {
         if (statement.kind() == ParsedSql.Kind.IGNORED && argument.startsWith("QUERY_ONLY=")) {
             isQueryOnly = argument.endsWith("1");
         } else if (statement.kind() == ParsedSql.Kind.REPORT && argument.matches("BUSY_TIMEOUT=\\d{1,9}")) {
-            busyTimeout = Duration.ofMillis(Long.parseLong(argument.split("=", 2)[1]));
+            limits.setBusyTimeout(Duration.ofMillis(Long.parseLong(argument.split("=", 2)[1])));
         }
-        lockTimeout = timeoutSeconds == 0 ? busyTimeout : Duration.ofSeconds(timeoutSeconds);
     }
 
     @Override
@@ -218,28 +249,25 @@ final class DriverBackend implements Backend {
 
     @Override
     public Rows describe(MetadataCall call) throws SQLException {
-        return OwnTables.hideInMetadata(
-                run(current -> current.read((pool, backend) -> backend.read(() -> pool.describe(call)))));
+        Step<Rows> step = (pool, backend) -> backend.read(() -> pool.describe(call));
+        return OwnTables.hideInMetadata(run(current -> current.read(step, locksForReads())));
     }
 
     @Override
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
-        AtomicBoolean demandsRollback = new AtomicBoolean();
-        Step<Step.Written> step = Step.writing(statement.parsed.text(), values, () -> demandsRollback.set(true));
+        Step<Step.Written> step = Step.writing(statement.parsed.text(), values);
+        boolean mayGuess = !isInTransaction && migration == null;
         Step.Written written;
         try {
-            written = run(current -> isInTransaction ? current.write(step) : current.writeAlone(step));
+            written = run(current -> mayGuess ? current.writeAlone(step) : current.write(step));
         } catch (SQLException e) {
             if (statement.parsed.isDml()) {
                 changedRows = 0;
             }
-            if (demandsRollback.get()) {
-                try {
-                    beforeRollback();
-                } finally {
-                    rollBack.run();
-                }
+            if (e instanceof Step.RollbackDemand demand) {
+                rollBack.run();
+                throw demand.error;
             }
             throw e;
         }
@@ -269,7 +297,7 @@ final class DriverBackend implements Backend {
     @Override
     public void set(Setting setting, boolean isOn) {
         if (isInTransaction) {
-            openTransaction().defer(backend -> backend.set(setting, isOn));
+            defer(backend -> backend.set(setting, isOn));
         }
         if (setting != Setting.DEFER_FOREIGN_KEYS) { // that one ends with its transaction
             settings = setting.switchedIn(settings, isOn);
@@ -283,22 +311,26 @@ final class DriverBackend implements Backend {
 
     @Override
     public void pushSavepoint() {
-        openTransaction().defer(Backend::pushSavepoint);
+        defer(Backend::pushSavepoint);
     }
 
     @Override
     public void rollBackTo(int depth) {
-        openTransaction().defer(backend -> backend.rollBackTo(depth));
+        defer(backend -> backend.rollBackTo(depth));
     }
 
     @Override
     public void release(int depth) {
-        openTransaction().defer(backend -> backend.release(depth));
+        defer(backend -> backend.release(depth));
+    }
+
+    private void defer(Consumer<Backend> action) {
+        statements++;
+        openTransaction().defer(action);
     }
 
     @Override
     public void checkDeferred() throws SQLException {
-        isCancelled = false;
         openTransaction().checkDeferred();
     }
 
@@ -309,7 +341,6 @@ final class DriverBackend implements Backend {
 
     @Override
     public void commit() throws SQLException {
-        isCancelled = false;
         if (transaction != null) {
             transaction.commit();
         }
@@ -317,19 +348,30 @@ final class DriverBackend implements Backend {
 
     @Override
     public void beforeRollback() throws SQLException {
-        if (transaction != null) {
-            transaction.confirmReads();
+        if (transaction == null || limits.closedBy() != null) {
+            return;
+        }
+        try {
+            transaction.rollBack();
+        } catch (SQLException e) {
+            SQLException failure = Errors.failedRollback(e);
+            limits.closeFor(failure);
+            throw failure;
         }
     }
 
     @Override
     public void transactionEnded() {
-        Transaction ended = transaction;
-        transaction = null;
-        running = null;
         isInTransaction = false;
+        endTransaction();
+    }
+
+    private void endTransaction() {
+        SqlTransaction ended = transaction;
+        transaction = null;
+        statements = 0;
         if (ended != null) {
-            ended.end();
+            ended.close();
         }
     }
 
@@ -345,23 +387,39 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    public void noteCall() {
+    public void beginCall(boolean readsResult) {
+        limits.beginCall(readsResult);
         if (transaction != null) {
-            transaction.noteActivity();
+            transaction.touch();
         }
+    }
+
+    @Override
+    public void limitCall(int timeoutSeconds) {
+        limits.limitCall(timeoutSeconds);
+    }
+
+    @Override
+    public int networkTimeoutMs() {
+        return limits.networkTimeoutMs();
+    }
+
+    @Override
+    public void setNetworkTimeoutMs(int timeoutMs) {
+        limits.setNetworkTimeoutMs(timeoutMs);
     }
 
     @Override
     public void setClientInfo(String name, @Nullable String value) {
         if (name.equals(Database.KEEP_LOCK)) {
-            releaseKept();
-            kept = Boolean.parseBoolean(value) ? database.queue.new Claim(/* isLasting= */ true) : null;
+            releaseMigrationLock();
+            migration = Boolean.parseBoolean(value) ? new MigrationLock() : null;
         }
     }
 
-    private void releaseKept() {
-        if (kept != null) {
-            kept.release();
+    private void releaseMigrationLock() {
+        if (migration != null) {
+            database.transactions.release(migration);
         }
     }
 
@@ -372,16 +430,22 @@ final class DriverBackend implements Backend {
 
     @Override
     public void cancel() {
-        isCancelled = true;
-        Transaction current = running;
-        if (current != null) {
-            current.cancelWait();
-        }
+        limits.cancel();
+    }
+
+    @Override
+    public void abort() {
+        limits.closeFor(new SQLException("The application has aborted the connection."));
+    }
+
+    @Override
+    public @Nullable SQLException closedBy() {
+        return limits.closedBy();
     }
 
     @Override
     public void close() {
-        releaseKept();
+        releaseMigrationLock();
         onClose.run();
     }
 
@@ -392,6 +456,6 @@ final class DriverBackend implements Backend {
 
     @Override
     public SQLException translate(SQLException error) {
-        return Errors.translate(error);
+        return Errors.translate(error, limits);
     }
 }

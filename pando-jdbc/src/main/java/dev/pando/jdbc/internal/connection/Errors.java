@@ -1,30 +1,54 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.ClosedException;
 import dev.pando.CommandRejectedException;
-import dev.pando.RaftException;
+import dev.pando.NotDoneException;
+import dev.pando.OverloadedException;
+import dev.pando.Readiness;
+import dev.pando.jdbc.internal.transaction.Failure;
+import dev.pando.jdbc.internal.transaction.Transaction;
 import java.sql.BatchUpdateException;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 import org.sqlite.core.Codes;
 
-/** Gives errors the standard SQLStates and exception classes, by which pools and frameworks translate them. Stateless. */
+/**
+ * Gives errors the standard SQLStates and exception classes, by which pools and frameworks translate them. Stateless.
+ *
+ * <p>HikariCP discards a connection after an error of class 08 or with the state 0A000, and its version 5 also after
+ * any {@link java.sql.SQLTimeoutException}. The driver uses only the first, and only once no transaction is left. Spring
+ * retries the errors of class 40, so those are never permanent.
+ */
 final class Errors {
+    private static final String CONFLICT = "40001";
+    private static final String STOPPED = "57014";
+    private static final String UNAVAILABLE = "08006";
+    private static final String NOT_ALLOWED = "42000";
+
     private Errors() {}
 
     /** Keeps SQLite's message and code, by which Hibernate's dialect recognizes an error. */
-    static SQLException translate(SQLException error) {
+    static SQLException translate(SQLException error, CallLimits limits) {
         if (error instanceof BatchUpdateException batch && batch.getCause() instanceof SQLException failed) {
-            SQLException cause = translate(failed);
-            return new BatchUpdateException(
+            SQLException cause = translate(failed, limits);
+            BatchUpdateException translated = new BatchUpdateException(
                     batch.getMessage(), cause.getSQLState(), cause.getErrorCode(), batch.getUpdateCounts(), cause);
+            translated.setNextException(cause);
+            return translated;
+        }
+        if ("0A000".equals(error.getSQLState())) {
+            return notAllowed(String.valueOf(error.getMessage()), /* cause= */ null);
         }
         if (!(error instanceof SQLiteException sqlite)) {
             return error;
@@ -36,7 +60,7 @@ final class Errors {
                 new SQLIntegrityConstraintViolationException(message, stateOf(sqlite.getResultCode()), code, error);
             case Codes.SQLITE_MISMATCH -> new SQLDataException(message, "22000", code, error);
             case Codes.SQLITE_TOOBIG -> new SQLDataException(message, "22001", code, error);
-            case Codes.SQLITE_INTERRUPT -> new SQLException(message, "57014", code, error);
+            case Codes.SQLITE_INTERRUPT -> Objects.requireNonNullElseGet(limits.stopError(), Errors::cancelled);
             case Codes.SQLITE_ERROR -> new SQLSyntaxErrorException(message, "42000", code, error);
             default -> new SQLException(message, "HY000", code, error);
         };
@@ -52,9 +76,58 @@ final class Errors {
         };
     }
 
+    /** Returns the error for a wait that has ended a transaction. If that is in doubt, its connection is closed. */
+    static SQLException ofWait(Transaction transaction, Failure failure, CallLimits limits, LocalView view) {
+        SQLException error = of(failure, transaction.cause(), limits, view);
+        if (transaction.state() != Transaction.State.IN_DOUBT) {
+            return error;
+        }
+        SQLException unknown = new SQLNonTransientConnectionException(
+                "The transaction may or may not be committed. " + error.getMessage(), "08007", transaction.cause());
+        limits.closeFor(unknown);
+        return unknown;
+    }
+
+    /** Returns the error for a failed wait. As JDBC demands, a network timeout closes the connection. */
+    static SQLException of(Failure failure, @Nullable Throwable cause, CallLimits limits, LocalView view) {
+        return switch (failure) {
+            case BUSY -> busy(view.lock().holdingMember());
+            case OWN_THREAD ->
+                new SQLException(
+                        "The database is locked by another connection's open transaction on this same thread, so"
+                                + " waiting would never end. Commit that transaction first, or use its connection.",
+                        "55006",
+                        Codes.SQLITE_BUSY);
+            case INTERRUPTED -> new SQLException("The thread was interrupted while the statement waited.", STOPPED);
+            case CANCELLED -> limits.cancellation();
+            case QUERY_TIMEOUT -> queryTimeout(limits.queryTimeoutSeconds());
+            case NETWORK_TIMEOUT -> {
+                SQLException error = new SQLTransientConnectionException(
+                        "The cluster has not responded within the network timeout of " + limits.networkTimeoutMs()
+                                + " ms.",
+                        UNAVAILABLE);
+                limits.closeFor(error);
+                yield error;
+            }
+            case OUTAGE -> unavailable("The cluster has not responded.", view.readiness(), /* cause= */ null);
+            case COMMAND_FAILED -> ofMember(Objects.requireNonNull(cause), view.readiness());
+            case LOST_COMMIT ->
+                conflict("The transaction has seen another one's commit, which has failed since. Do not act on its"
+                        + " results, and run it again.");
+            case LOST_MIGRATION_LOCK ->
+                conflict("This process has lost the write lock during a migration, and another one has written since."
+                        + " Run the migration again.");
+        };
+    }
+
+    private static SQLException busy(String holdingMember) {
+        String holder = holdingMember.isEmpty() ? "other writers" : "a transaction on " + holdingMember;
+        return conflict("The database is locked by " + holder + ", and the timeout for the lock has passed.");
+    }
+
     /** Returns the error of a transaction that has changed nothing, and may succeed if it is run again. */
     static SQLTransactionRollbackException conflict(String message) {
-        return new SQLTransactionRollbackException(message, "40001", Codes.SQLITE_BUSY);
+        return new SQLTransactionRollbackException(message, CONFLICT, Codes.SQLITE_BUSY);
     }
 
     static SQLTransactionRollbackException outdatedReads() {
@@ -62,46 +135,76 @@ final class Errors {
                 + " read-only, or lost the write lock, for example after a pause longer than the option lease.");
     }
 
-    /** Returns whether a statement was cancelled or has timed out, or the cluster is unavailable. */
-    static boolean isStopOrOutage(SQLException error) {
-        return "57014".equals(error.getSQLState()) || "08006".equals(error.getSQLState());
-    }
-
     static boolean isConflict(SQLException error) {
-        return "40001".equals(error.getSQLState());
+        return CONFLICT.equals(error.getSQLState());
     }
 
-    /** Returns the error for a failure of the member or the cluster, in a call that commits nothing. */
-    static SQLException unavailable(RuntimeException cause) {
-        return unavailable(String.valueOf(cause.getMessage()), cause);
+    /** Returns whether a call was cancelled or has timed out, or the cluster is unavailable. */
+    static boolean isStopOrOutage(SQLException error) {
+        return STOPPED.equals(error.getSQLState()) || isOfConnection(error);
     }
 
-    static SQLException unavailable(String message, @Nullable Throwable cause) {
-        if (cause instanceof CommandRejectedException) {
-            return new SQLTransactionRollbackException(message, "40000", cause);
-        }
-        return new SQLTransientConnectionException(message, "08006", cause);
+    static boolean isOfConnection(SQLException error) {
+        return String.valueOf(error.getSQLState()).startsWith("08");
     }
 
-    static SQLException cancelledWait() {
-        return new SQLException("The statement was cancelled while it waited for the write lock.", "57014");
-    }
-
-    static SQLException interrupted(String awaited, InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new SQLException("The thread was interrupted while it waited for " + awaited + ".", "57014", cause);
-    }
-
-    /** An application that retries after 40001 must not retry a commit that may have taken effect. */
-    static SQLException ofCommit(Throwable cause) {
-        boolean isRejected = cause instanceof CommandRejectedException
-                || (cause instanceof RaftException raft && !raft.mayHaveTakenEffect());
+    /** Returns the error for an exception of the member or its store, in a call that has changed nothing. */
+    static SQLException ofMember(Throwable cause, Readiness readiness) {
         String message = String.valueOf(cause.getMessage());
-        return isRejected ? unavailable(message, cause) : outcomeUnknown(message, cause);
+        if (cause instanceof CommandRejectedException) {
+            return notAllowed(message, cause);
+        }
+        if (cause instanceof OverloadedException || (cause instanceof NotDoneException && readiness.isReady())) {
+            return new SQLTransactionRollbackException(message, CONFLICT, Codes.SQLITE_BUSY, cause);
+        }
+        return unavailable(message, readiness, cause);
     }
 
-    static SQLException outcomeUnknown(String reason, Throwable cause) {
-        return new SQLNonTransientConnectionException(
-                "The transaction may or may not be committed. " + reason, "08007", cause);
+    private static SQLException unavailable(String failure, Readiness readiness, @Nullable Throwable cause) {
+        String message = failure.contains(readiness.reason()) ? failure : failure + " " + readiness.reason();
+        boolean isPermanent = readiness.state() == Readiness.State.STOPPED
+                || readiness.state() == Readiness.State.HALTED
+                || cause instanceof ClosedException;
+        return isPermanent
+                ? new SQLNonTransientConnectionException(message, UNAVAILABLE, cause)
+                : new SQLTransientConnectionException(message, UNAVAILABLE, cause);
+    }
+
+    private static SQLException notAllowed(String message, @Nullable Throwable cause) {
+        return new SQLFeatureNotSupportedException(message, NOT_ALLOWED, cause);
+    }
+
+    static SQLException cancelled() {
+        return new SQLException("The statement was cancelled.", STOPPED, Codes.SQLITE_INTERRUPT);
+    }
+
+    static SQLException queryTimeout(int seconds) {
+        return new SQLException("The statement has passed its query timeout of " + seconds + " s.", STOPPED);
+    }
+
+    static SQLException statementTimeout(long timeoutMs) {
+        return new SQLException(
+                "The statement has run for more than " + timeoutMs + " ms, so its transaction was rolled back. Work in"
+                        + " smaller steps, or raise statement-timeout.",
+                STOPPED);
+    }
+
+    /** Returns the error of a call that has changed nothing, because its connection is being closed. */
+    static SQLException closed(SQLException cause) {
+        return new SQLNonTransientConnectionException(cause.getMessage(), "08003", cause);
+    }
+
+    /** A pool resets a connection only if its rollback succeeds, so a failed rollback must make it discard that one. */
+    static SQLException failedRollback(SQLException cause) {
+        return new SQLTransientConnectionException(
+                "The transaction is rolled back, but its results may be wrong. " + cause.getMessage(),
+                UNAVAILABLE,
+                cause);
+    }
+
+    static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException
+                ? Objects.requireNonNullElse(failure.getCause(), failure)
+                : failure;
     }
 }

@@ -23,6 +23,19 @@ final class History<T> {
         }
     }
 
+    /** @param step the step that the last entry holds */
+    void removeLast(Step<?> step) {
+        if (isComplete()) {
+            bytes -= step.heapBytes();
+            entries.remove(entries.size() - 1);
+        }
+    }
+
+    void clear() {
+        entries.clear();
+        bytes = 0;
+    }
+
     boolean isEmpty() {
         return bytes == 0;
     }

@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.connection;
 import dev.pando.jdbc.internal.store.Snapshot;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.Cursor;
+import dev.pando.sqlite.internal.jdbc.Rows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -13,8 +14,13 @@ final class SnapshotCursor implements Cursor {
     private final Snapshot snapshot;
     private final Compiled statement;
     private final ResultSet rows;
+    private final CallLimits limits;
+    /** The statement's query timeout, which applies to each row. */
+    private final int timeoutSeconds;
 
-    private SnapshotCursor(Snapshot snapshot, Compiled statement, ResultSet rows) {
+    private SnapshotCursor(Snapshot snapshot, Compiled statement, ResultSet rows, CallLimits limits) {
+        this.limits = limits;
+        this.timeoutSeconds = limits.queryTimeoutSeconds();
         this.snapshot = snapshot;
         this.statement = statement;
         this.rows = rows;
@@ -22,10 +28,12 @@ final class SnapshotCursor implements Cursor {
     }
 
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
-    static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows) throws SQLException {
+    static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows, CallLimits limits)
+            throws SQLException {
         Compiled statement = snapshot.compile(snapshot.pool(), sql);
         try {
-            return new SnapshotCursor(snapshot, statement, snapshot.read(() -> statement.open(values, maxRows)));
+            return new SnapshotCursor(
+                    snapshot, statement, snapshot.read(() -> statement.open(values, maxRows)), limits);
         } catch (SQLException e) {
             snapshot.pool().release(statement);
             throw e;
@@ -39,7 +47,15 @@ final class SnapshotCursor implements Cursor {
 
     @Override
     public boolean next() throws SQLException {
+        limits.limitCall(timeoutSeconds);
         return snapshot.read(rows::next);
+    }
+
+    @Override
+    public Rows finish() throws SQLException {
+        Rows end = snapshot.read(statement::describeEnd);
+        close();
+        return end;
     }
 
     @Override

@@ -20,6 +20,18 @@ final class SnapshotReads {
         return snapshot;
     }
 
+    /** Returns the state that the reads have seen; null if there are none. */
+    @Nullable Head seen() {
+        return seen;
+    }
+
+    /** Ends the reads, which then need not hold on any later state. */
+    void forget() {
+        end();
+        seen = null;
+        reads.clear();
+    }
+
     void begin(Snapshot taken) {
         snapshot = taken;
         seen = taken.head;

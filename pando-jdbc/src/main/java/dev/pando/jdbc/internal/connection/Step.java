@@ -5,6 +5,7 @@ import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One call of a transaction, which can run on a snapshot or a draft, and again on a later state. */
@@ -63,14 +64,28 @@ interface Step<T> {
         };
     }
 
-    /** @param onRollback runs if the statement fails, and demands the rollback of its transaction */
+    /** The error of a write that demands the rollback of its whole transaction, as {@code INSERT OR ROLLBACK} does. */
+    final class RollbackDemand extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        final SQLException error;
+
+        RollbackDemand(SQLException error) {
+            super(error.getMessage(), error.getSQLState(), error.getErrorCode(), error);
+            this.error = error;
+        }
+    }
+
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
-    static Step<Written> writing(String sql, List<@Nullable Object> values, Runnable onRollback) {
+    static Step<Written> writing(String sql, List<@Nullable Object> values) {
         Step<Written> work = (pool, backend) -> {
             Compiled statement = backend.compile(pool, sql);
+            AtomicBoolean demandsRollback = new AtomicBoolean();
             try {
-                Backend.Result result = backend.write(statement, values, onRollback);
+                Backend.Result result = backend.write(statement, values, () -> demandsRollback.set(true));
                 return new Written(result, backend.changedRows(), backend.lastRowId());
+            } catch (SQLException e) {
+                throw demandsRollback.get() ? new RollbackDemand(e) : e;
             } finally {
                 pool.release(statement);
             }

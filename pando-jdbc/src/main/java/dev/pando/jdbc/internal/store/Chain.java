@@ -1,11 +1,9 @@
 package dev.pando.jdbc.internal.store;
 
 import dev.pando.sqlite.internal.changes.ChangesReader;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +22,7 @@ public record Chain(List<PendingCommit> commits, Head tip) {
         List<PendingCommit> commits = new ArrayList<>();
         Head tip = applied;
         for (PendingCommit pending : inSendingOrder) {
-            if (pending.commit().base().equals(tip)) {
+            if (pending.hasChanges() && pending.commit().base().equals(tip)) {
                 commits.add(pending);
                 tip = pending.commit().head();
             }
@@ -50,16 +48,24 @@ public record Chain(List<PendingCommit> commits, Head tip) {
     }
 
     /** Returns how long the leader and then this member may need to repeat the commits. */
-    public Duration replayTime() {
-        return Duration.ofMillis(commits.stream()
-                .mapToLong(pending -> pending.commit().replayMs())
-                .sum());
+    public long replayNanos() {
+        long replayMs = 0;
+        for (PendingCommit pending : commits) {
+            replayMs += pending.commit().replayMs();
+        }
+        return TimeUnit.MILLISECONDS.toNanos(replayMs);
     }
 
-    /** Returns whether the leader has accepted all commits. It accepts the last only after the others. */
-    public CompletableFuture<Boolean> isAccepted() {
-        return isEmpty()
-                ? CompletableFuture.completedFuture(true)
-                : commits.get(commits.size() - 1).isAccepted();
+    public PendingCommit last() {
+        return commits.get(commits.size() - 1);
+    }
+
+    /** Returns the decision on the whole chain. The leader accepts the last commit only after the others. */
+    public PendingCommit.Decision decision() {
+        return isEmpty() ? PendingCommit.Decision.ACCEPTED : last().decision();
+    }
+
+    public boolean isDurable() {
+        return decision() == PendingCommit.Decision.ACCEPTED;
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.store;
 import dev.pando.sqlite.internal.transactional.RecordedDatabase;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * after such a rollback. Thread-safe.
  */
 public final class SharedWriter {
+    /** How often a waiting transaction checks whether its call has been stopped. */
+    private static final long POLL_MS = 50;
+
     private final RecordedDatabase database;
     private final Supplier<Head> applied;
 
@@ -59,17 +63,55 @@ public final class SharedWriter {
 
     /** Lends out the connection. Returns an empty value if the store is closed. Any failure drops the draft. */
     public <T> Optional<T> lendTo(Drafter borrower, Chain wanted, Loan<T> loan) throws SQLException {
-        mutex.lock();
+        awaitConnection(borrower);
         try {
-            while (isReserved && !isClosed) {
-                isFree.awaitUninterruptibly();
-            }
             if (isClosed) {
                 return Optional.empty();
             }
             return Optional.of(run(borrower, Chain.of(applied.get(), wanted.commits()), loan));
         } finally {
             mutex.unlock();
+        }
+    }
+
+    /** Returns with the mutex, once the state machine thread does not use the connection. Interrupts are postponed. */
+    private void awaitConnection(Drafter borrower) throws SQLException {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            while (true) {
+                try {
+                    boolean hasConnection = tryToTake();
+                    if (hasConnection) {
+                        return;
+                    }
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+                borrower.whileWaiting();
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private boolean tryToTake() throws InterruptedException {
+        boolean isLocked = mutex.tryLock(POLL_MS, TimeUnit.MILLISECONDS);
+        if (!isLocked) {
+            return false;
+        }
+        boolean isAvailable = false;
+        try {
+            if (isReserved && !isClosed) {
+                boolean unused = isFree.await(POLL_MS, TimeUnit.MILLISECONDS);
+            }
+            isAvailable = !isReserved || isClosed;
+            return isAvailable;
+        } finally {
+            if (!isAvailable) {
+                mutex.unlock();
+            }
         }
     }
 

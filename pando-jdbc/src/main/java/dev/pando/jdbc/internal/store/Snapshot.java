@@ -101,7 +101,13 @@ public final class Snapshot implements Backend {
         return nowNanos - usedNanos;
     }
 
-    void end(String reason) {
+    /** Returns whether a further user may read this snapshot. */
+    public boolean isOpen() {
+        return users > 0 && endReason == null && !owner.isClosed();
+    }
+
+    /** Makes the running read and all later ones fail. */
+    public void end(String reason) {
         endReason = reason;
         giveBack(/* isEnded= */ true);
     }
@@ -109,7 +115,9 @@ public final class Snapshot implements Backend {
     private synchronized void giveBack(boolean isEnded) {
         if (!isReturned) {
             isReturned = true;
-            reader.shouldStop = () -> false;
+            if (!isEnded) { // otherwise a running statement must still stop, or closing would wait for it
+                reader.shouldStop = () -> false;
+            }
             owner.giveBack(this, reader, /* isReusable= */ !isEnded);
         }
     }

@@ -116,7 +116,7 @@ public interface Backend {
     /** Commits a connection's transaction. After a failure, the caller rolls it back. */
     default void commit() throws SQLException {}
 
-    /** Called when the application rolls its transaction back. The caller does so even after a failure. */
+    /** Called when the application rolls its transaction back, or closes it. The caller does so even after a failure. */
     default void beforeRollback() throws SQLException {}
 
     /** Called when the outermost transaction has ended. */
@@ -124,11 +124,22 @@ public interface Backend {
 
     // The remaining methods concern a connection as a whole, which a handler does not own.
 
-    /** Called at the start of each JDBC call. */
-    default void noteCall() {}
+    /**
+     * Called at the start of each JDBC call.
+     *
+     * @param readsResult whether the call continues an earlier statement
+     */
+    default void beginCall(boolean readsResult) {}
 
-    /** @param timeoutSeconds the statement's own timeout; 0 if it has none */
-    default void beforeStatement(ParsedSql statement, int timeoutSeconds) throws SQLException {}
+    /** Called when a call is about to run statements. A timeout of 0 means none. */
+    default void limitCall(int timeoutSeconds) {}
+
+    default void beforeStatement(ParsedSql statement) throws SQLException {}
+
+    /** Called after a query. Returns what to do if the application closes its result without a look at it. */
+    default Runnable ifResultIsIgnored() {
+        return () -> {};
+    }
 
     /** Called after {@link #transactionBegun}, for {@code BEGIN IMMEDIATE} and {@code BEGIN EXCLUSIVE}. */
     default void lockForWriting() throws SQLException {}
@@ -143,6 +154,21 @@ public interface Backend {
 
     /** Called by any thread. A handler ignores it, because the driver's interrupt could hit another handler. */
     default void cancel() {}
+
+    /** Ends the running call and all later ones. Called by any thread. */
+    default void abort() {}
+
+    /** Returns why the connection must be closed, after an abort or a failure; otherwise null. Called by any thread. */
+    default @Nullable SQLException closedBy() {
+        return null;
+    }
+
+    /** Returns 0 if there is no timeout. */
+    default int networkTimeoutMs() {
+        return 0;
+    }
+
+    default void setNetworkTimeoutMs(int timeoutMs) {}
 
     default void close() {}
 

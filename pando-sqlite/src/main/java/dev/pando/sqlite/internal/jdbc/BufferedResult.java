@@ -17,8 +17,9 @@ import org.sqlite.jdbc4.JDBC4ResultSet;
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
 final class BufferedResult extends JDBC4ResultSet {
+    final Compiled echo;
+
     private final Rows rows;
-    private final Compiled echo;
 
     /** The row that the echo returns. As in the driver, the first row can also be read before {@link #next}. */
     private List<@Nullable Object> current;
@@ -59,6 +60,12 @@ final class BufferedResult extends JDBC4ResultSet {
                 echo.reset();
             }
         };
+    }
+
+    /** Moves past the last row of a result that {@link Compiled#describeEnd} has described. */
+    void skipToEnd() {
+        row = rows.values().size();
+        pastLastRow = !emptyResultSet && !rows.hasReachedMaxRows();
     }
 
     /** Like SQLite, returns nulls after the last row. */

@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ public final class Compiled extends JDBC4PreparedStatement {
 
     /** Null until it is needed. After a change of the schema, the pool replaces the whole statement. */
     private @Nullable Shape shape;
+
+    /** Null until they are needed. */
+    private @Nullable List<Rows.Column> columns;
 
     public Compiled(SQLiteConnection connection, String key, ParsedSql parsed) throws SQLException {
         this(connection, key, parsed, parsed.text());
@@ -91,6 +95,22 @@ public final class Compiled extends JDBC4PreparedStatement {
         batch = values.toArray();
         setLargeMaxRows(maxRows);
         return executeQuery();
+    }
+
+    /**
+     * Describes an {@linkplain #open open} result that has returned its last row, so that it can be closed. The rows are
+     * as many as the result had, and each has the values that the getters return now.
+     */
+    public Rows describeEnd() throws SQLException {
+        ResultSet result = (ResultSet) rs;
+        if (columns == null) {
+            columns = Rows.columnsOf(result);
+        }
+        int count = result.getRow();
+        boolean staysOnRow = count > 0 && !result.isAfterLast();
+        List<@Nullable Object> row =
+                staysOnRow ? Rows.currentRowOf(result) : Collections.<@Nullable Object>nCopies(columns.size(), null);
+        return new Rows(columns, Collections.nCopies(count, row), staysOnRow);
     }
 
     /** Runs an {@linkplain #open open} statement again, up to its first row. */

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Arrays;
@@ -50,6 +51,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             case "getAutoCommit" -> isAutoCommit;
             case "getTransactionIsolation" -> isolation;
             case "isReadOnly" -> connections.backend.isReadOnly();
+            case "getNetworkTimeout" -> connections.backend.networkTimeoutMs();
             case "getTypeMap" -> new HashMap<String, Class<?>>();
             case "setSavepoint" -> setSavepoint(arguments.length == 0 ? null : (String) arguments[0]);
             default -> {
@@ -70,6 +72,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             case "releaseSavepoint" -> transaction.release(nameOf(arguments[0]));
             case "setTransactionIsolation" -> isolation = (Integer) arguments[0];
             case "setReadOnly" -> connections.backend.hintReadOnly((Boolean) arguments[0]);
+            case "setNetworkTimeout" -> setNetworkTimeout((Integer) arguments[1]);
             case "setClientInfo" -> {
                 if (arguments[0] instanceof String name) {
                     connections.backend.setClientInfo(name, (String) arguments[1]);
@@ -95,12 +98,36 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         if (isOn == isAutoCommit) {
             return;
         }
+        if (isOn && connections.turns != null && transaction.isOpen()) {
+            // A pool takes a failed call to have changed nothing, and would lend out a connection in the wrong mode.
+            commitOrBeginNext();
+            isAutoCommit = true;
+            return;
+        }
         isAutoCommit = isOn;
         if (isOn) {
             transaction.commit();
         } else {
             transaction.begin();
         }
+    }
+
+    private void commitOrBeginNext() throws SQLException {
+        try {
+            transaction.commit();
+        } catch (SQLException e) {
+            if (!transaction.isOpen()) {
+                transaction.beginNext();
+            }
+            throw e;
+        }
+    }
+
+    private void setNetworkTimeout(int timeoutMs) throws SQLException {
+        if (timeoutMs < 0) {
+            throw new SQLException("A network timeout must not be negative, but is " + timeoutMs + " ms.");
+        }
+        connections.backend.setNetworkTimeoutMs(timeoutMs);
     }
 
     /** Ends the transaction, and begins the next one even if that fails. */
@@ -193,6 +220,11 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     }
 
     @Override
+    @Nullable Object callWhenClosed(Method method) throws SQLException {
+        throw new SQLNonTransientConnectionException("The Connection is closed.", CONNECTION_CLOSED);
+    }
+
+    @Override
     boolean isClosed() {
         return isClosed;
     }
@@ -205,8 +237,13 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
                 child.close();
             }
         }
-        transaction.discard();
-        isAutoCommit = true;
-        connections.backend.close();
+        try {
+            if (transaction.isOpen()) {
+                transaction.rollBack();
+            }
+        } finally {
+            isAutoCommit = true;
+            connections.backend.close();
+        }
     }
 }

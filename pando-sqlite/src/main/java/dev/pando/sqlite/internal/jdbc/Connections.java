@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ public final class Connections {
     private final Thread thread = Thread.currentThread();
     private volatile boolean isEnded;
 
+    /** The one connection, if it is one of Pando's driver; null for a handler. */
+    private @Nullable ConnectionProxy alone;
+
     public Connections(Backend backend, StatementPool pool) {
         this(backend, pool, null);
     }
@@ -47,8 +51,33 @@ public final class Connections {
 
     /** Returns a connection that belongs to no handler, and that any thread may use until it is closed. */
     public static Connection openAlone(Backend backend, StatementPool pool) {
-        return new ConnectionProxy(new Connections(backend, pool, new ReentrantLock()), /* survivesClose= */ false)
-                .proxy;
+        Connections connections = new Connections(backend, pool, new ReentrantLock());
+        ConnectionProxy connection = new ConnectionProxy(connections, /* survivesClose= */ false);
+        connections.alone = connection;
+        return connection.proxy;
+    }
+
+    /**
+     * Closes a connection of Pando's driver after an abort or a failure. If another thread is in a call, that thread
+     * does so when its call ends.
+     */
+    void closeIfRequired() throws SQLException {
+        if (backend.closedBy() == null) {
+            return;
+        }
+        Lock lock = Objects.requireNonNull(turns);
+        boolean hasTurn = lock.tryLock();
+        if (!hasTurn) {
+            return;
+        }
+        try {
+            ConnectionProxy connection = Objects.requireNonNull(alone);
+            if (!connection.isClosed()) {
+                connection.close();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Returns the handler's argument. It stays usable after {@code close}, because libraries close what they get. */

@@ -2,6 +2,7 @@ package dev.pando.sqlite.internal.jdbc;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /** The result of a read whose rows SQLite computes on demand. */
 public interface Cursor {
@@ -11,6 +12,15 @@ public interface Cursor {
     boolean next() throws SQLException;
 
     void close() throws SQLException;
+
+    /**
+     * Called once {@link #next} has returned false. A cursor that holds a snapshot then closes itself.
+     *
+     * @return null if the cursor stays open. Otherwise see {@link Compiled#describeEnd}
+     */
+    default @Nullable Rows finish() throws SQLException {
+        return null;
+    }
 
     /** Returns a cursor whose steps are reads of a backend. */
     static Cursor of(ResultSet rows, Backend backend) {

@@ -4,7 +4,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** The entry point of each JDBC call by a handler. No object of the driver ever reaches the handler. */
 abstract class JdbcProxy<T> implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
+
+    static final String CONNECTION_CLOSED = "08003";
 
     /** The methods that must not wait for another thread's call. */
     private static final Set<String> WITHOUT_TURN = Set.of("cancel", "equals", "hashCode", "toString");
@@ -56,18 +61,50 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         if (turns == null || WITHOUT_TURN.contains(method.getName())) {
             return dispatch(self, method, arguments);
         }
+        try {
+            return invokeInTurn(turns, self, method, arguments);
+        } finally {
+            connections.closeIfRequired();
+        }
+    }
+
+    /** Handles a call on a connection of Pando's driver. Neither an abort nor a closed connection waits for a turn. */
+    private @Nullable Object invokeInTurn(Lock turns, Object self, Method method, Object[] arguments)
+            throws SQLException {
         if (method.getName().equals("abort")) {
-            connections.backend.cancel();
+            connections.backend.abort();
+            return null;
+        }
+        if (connections.backend.closedBy() != null) {
+            return callAfterEnd(self, method, arguments);
         }
         turns.lock();
         try {
-            connections.backend.noteCall();
+            if (connections.backend.closedBy() != null) {
+                return callAfterEnd(self, method, arguments);
+            }
+            connections.backend.beginCall(/* readsResult= */ type == ResultSet.class);
             return dispatch(self, method, arguments);
         } catch (SQLException e) {
             throw connections.backend.translate(e);
         } finally {
             turns.unlock();
         }
+    }
+
+    /** A rollback succeeds, so that it does not hide the failure that has closed the connection. */
+    private @Nullable Object callAfterEnd(Object self, Method method, Object[] arguments) throws SQLException {
+        return switch (method.getName()) {
+            case "isWrapperFor", "unwrap" -> dispatch(self, method, arguments);
+            case "isClosed" -> true;
+            case "isValid" -> false;
+            case "close", "rollback" -> null;
+            default -> {
+                SQLException cause = Objects.requireNonNull(connections.backend.closedBy());
+                throw new SQLNonTransientConnectionException(
+                        "The connection is closed. " + cause.getMessage(), CONNECTION_CLOSED, cause);
+            }
+        };
     }
 
     private @Nullable Object dispatch(Object self, Method method, Object[] arguments) throws SQLException {

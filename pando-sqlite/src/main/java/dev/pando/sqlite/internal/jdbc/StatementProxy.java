@@ -51,6 +51,9 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
 
     @Override
     @Nullable Object call(Method method, Object[] arguments) throws SQLException {
+        if (method.getName().startsWith("execute")) {
+            backend.limitCall(timeoutSeconds);
+        }
         return switch (method.getName()) {
             case "execute" -> execute(arguments);
             case "executeQuery" -> executeQuery(arguments);
@@ -101,7 +104,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
     final long run(Compiled statement, List<@Nullable Object> values) throws SQLException {
         backend.checkLimits();
         clearResult();
-        backend.beforeStatement(statement.parsed, timeoutSeconds);
+        backend.beforeStatement(statement.parsed);
         long maxRows = options.getLargeMaxRows();
         if (statement.parsed.kind() == ParsedSql.Kind.SELECT) {
             Backend.Opened opened = backend.open(statement, values, maxRows);
@@ -109,6 +112,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             result = cursor != null
                     ? new ResultProxy(connections, this, cursor)
                     : BufferedResultProxy.of(connections, this, Objects.requireNonNull(opened.rows()));
+            result.ifIgnored(backend.ifResultIsIgnored());
             return 0;
         }
         Backend.Result outcome = runToEnd(statement, values);
@@ -117,6 +121,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             updateCount = backend.changedRows();
         } else {
             result = BufferedResultProxy.of(connections, this, rows.limitedTo(maxRows));
+            result.ifIgnored(backend.ifResultIsIgnored());
         }
         return outcome.totalChanges();
     }

@@ -1,0 +1,174 @@
+package dev.pando.jdbc.internal.connection;
+
+import static dev.pando.jdbc.internal.transaction.Caller.NEVER;
+
+import dev.pando.jdbc.internal.transaction.Caller;
+import dev.pando.jdbc.internal.transaction.Caller.Stop;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What can end the running JDBC call of one connection: its timeouts, a cancellation and an abort. Each wait and each
+ * running statement obeys these. One thread makes a call at a time, and any thread may cancel or abort it.
+ */
+final class CallLimits {
+    private final DriverEnvironment environment;
+
+    private Duration busyTimeout;
+    /** 0 if there is none. */
+    private int networkTimeoutMs;
+    /** Of the running call; 0 if it has none. */
+    private int queryTimeoutSeconds;
+
+    private long queryEndNanos = NEVER;
+    /** When the running call first asked for its length. */
+    private long startNanos = NEVER;
+
+    private volatile boolean isCancelled;
+    /** Why the connection has closed itself, or was aborted; null while it is usable. */
+    private volatile @Nullable SQLException closedBy;
+    /** Null unless the running call waits. */
+    private volatile @Nullable Thread waiter;
+
+    /** One look at what a thread waits for. */
+    interface Poll {
+        /** Returns for how long the thread may sleep, or 0 if the wait is over. */
+        long run(Stop stop) throws SQLException;
+    }
+
+    CallLimits(DriverEnvironment environment, Duration busyTimeout) {
+        this.environment = environment;
+        this.busyTimeout = busyTimeout;
+    }
+
+    static long nanosOf(Duration duration) {
+        return Math.min(NEVER, TimeUnit.NANOSECONDS.convert(duration));
+    }
+
+    Duration busyTimeout() {
+        return busyTimeout;
+    }
+
+    void setBusyTimeout(Duration timeout) {
+        busyTimeout = timeout;
+    }
+
+    int networkTimeoutMs() {
+        return networkTimeoutMs;
+    }
+
+    void setNetworkTimeoutMs(int timeoutMs) {
+        networkTimeoutMs = timeoutMs;
+    }
+
+    // The running call
+
+    /** @param continuesStatement whether the call reads a result, to which an earlier cancellation still applies */
+    void beginCall(boolean continuesStatement) {
+        queryTimeoutSeconds = 0;
+        queryEndNanos = NEVER;
+        startNanos = NEVER;
+        if (!continuesStatement && isCancelled) {
+            isCancelled = false;
+        }
+    }
+
+    int queryTimeoutSeconds() {
+        return queryTimeoutSeconds;
+    }
+
+    /** @param seconds 0 for no limit */
+    void limitCall(int seconds) {
+        queryTimeoutSeconds = seconds;
+        queryEndNanos = seconds == 0 ? NEVER : environment.nowNanos() + TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    /** Returns for how long the call has been running statements. Only a slow statement asks, so others read no clock. */
+    long runningNanos() {
+        long nowNanos = environment.nowNanos();
+        startNanos = Math.min(startNanos, nowNanos);
+        return nowNanos - startNanos;
+    }
+
+    Caller caller() {
+        long networkNanos = networkTimeoutMs == 0 ? NEVER : TimeUnit.MILLISECONDS.toNanos(networkTimeoutMs);
+        return new Caller(Thread.currentThread(), nanosOf(busyTimeout), queryEndNanos, networkNanos);
+    }
+
+    /** Returns the error with which the call must end now, or null. As on SQLite, an interrupt stops no statement. */
+    @Nullable SQLException stopError() {
+        if (closedBy != null || isCancelled) {
+            return cancellation();
+        }
+        boolean hasTimedOut = queryEndNanos != NEVER && environment.nowNanos() >= queryEndNanos;
+        return hasTimedOut ? Errors.queryTimeout(queryTimeoutSeconds) : null;
+    }
+
+    void requireNotStopped() throws SQLException {
+        SQLException error = stopError();
+        if (error != null) {
+            throw error;
+        }
+    }
+
+    SQLException cancellation() {
+        SQLException cause = closedBy;
+        return cause != null ? Errors.closed(cause) : Errors.cancelled();
+    }
+
+    /** Blocks until a wait is over. An interrupt is passed to the poll, and the thread keeps its interrupt status. */
+    void await(Poll poll) throws SQLException {
+        boolean wasInterrupted = false;
+        waiter = Thread.currentThread();
+        try {
+            while (true) {
+                wasInterrupted |= Thread.interrupted();
+                long nanos = poll.run(stopAfter(wasInterrupted));
+                if (nanos == 0) {
+                    return;
+                }
+                environment.park(nanos);
+            }
+        } finally {
+            waiter = null;
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private Stop stopAfter(boolean wasInterrupted) {
+        if (closedBy != null || isCancelled) {
+            return Stop.CANCELLED;
+        }
+        return wasInterrupted ? Stop.INTERRUPTED : Stop.NONE;
+    }
+
+    // Any thread
+
+    void cancel() {
+        isCancelled = true;
+        wake();
+    }
+
+    /** Ends the running call and all later ones. The JDBC layer then closes the connection. */
+    void closeFor(SQLException cause) {
+        if (closedBy == null) {
+            closedBy = cause;
+        }
+        wake();
+    }
+
+    @Nullable SQLException closedBy() {
+        return closedBy;
+    }
+
+    private void wake() {
+        Thread waiting = waiter;
+        if (waiting != null) {
+            environment.unpark(waiting);
+        }
+    }
+}

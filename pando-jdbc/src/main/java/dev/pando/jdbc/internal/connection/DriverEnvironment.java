@@ -1,0 +1,21 @@
+package dev.pando.jdbc.internal.connection;
+
+/** The clocks, random numbers and threads of one member's connections. The simulator replaces them. Thread-safe. */
+public interface DriverEnvironment {
+    /** Returns the time of a monotonic clock that starts near 0. */
+    long nowNanos();
+
+    /** Returns the time since the epoch. */
+    long dateMs();
+
+    /** Returns an unpredictable number. */
+    long randomLong();
+
+    /** Blocks the calling thread until it is unparked or interrupted, or the time has passed. It may return earlier. */
+    void park(long nanos);
+
+    void unpark(Thread thread);
+
+    /** Runs a short task after a delay, on a thread that the application cannot block. */
+    void schedule(long delayNanos, Runnable task);
+}

@@ -1,0 +1,39 @@
+package dev.pando.jdbc.internal.connection;
+
+import dev.pando.Member;
+import dev.pando.Readiness;
+import dev.pando.jdbc.internal.store.DriverStore;
+import dev.pando.jdbc.internal.store.Head;
+import dev.pando.jdbc.internal.store.WriteLock;
+import dev.pando.jdbc.internal.transaction.MemberView;
+import java.util.function.Supplier;
+
+/**
+ * The view of a running member. Thread-safe.
+ *
+ * @param stores returns the store that the member has opened last
+ */
+record LocalView(Member member, Supplier<DriverStore> stores) implements MemberView {
+    @Override
+    public WriteLock lock() {
+        return stores.get().lock();
+    }
+
+    @Override
+    public Head head() {
+        return stores.get().head();
+    }
+
+    @Override
+    public Health health() {
+        return switch (readiness().state()) {
+            case READY -> Health.SERVING;
+            case RESTORING, CATCHING_UP, STUCK -> Health.BEHIND;
+            case STOPPED, HALTED, DISK_UNWRITABLE, NO_QUORUM, INCOMPATIBLE -> Health.UNAVAILABLE;
+        };
+    }
+
+    Readiness readiness() {
+        return member.readiness();
+    }
+}

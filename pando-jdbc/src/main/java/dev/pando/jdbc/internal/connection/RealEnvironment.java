@@ -1,0 +1,55 @@
+package dev.pando.jdbc.internal.connection;
+
+import java.security.SecureRandom;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** The JVM's clocks and threads. The timer's thread ends once it has no task, so nothing needs closing. Thread-safe. */
+final class RealEnvironment implements DriverEnvironment {
+    private static final long TIMER_IDLE_SECONDS = 1;
+
+    private final long startNanos = System.nanoTime();
+    private final SecureRandom random = new SecureRandom();
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "pando-jdbc-timer");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    RealEnvironment() {
+        timer.setKeepAliveTime(TIMER_IDLE_SECONDS, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public long nowNanos() {
+        return System.nanoTime() - startNanos;
+    }
+
+    @Override
+    public long dateMs() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public long randomLong() {
+        return random.nextLong();
+    }
+
+    @Override
+    public void park(long nanos) {
+        LockSupport.parkNanos(this, nanos);
+    }
+
+    @Override
+    public void unpark(Thread thread) {
+        LockSupport.unpark(thread);
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        Future<?> unused = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+}

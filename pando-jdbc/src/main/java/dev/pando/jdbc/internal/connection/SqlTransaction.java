@@ -1,0 +1,490 @@
+package dev.pando.jdbc.internal.connection;
+
+import dev.pando.Consistency;
+import dev.pando.jdbc.internal.store.Chain;
+import dev.pando.jdbc.internal.store.Head;
+import dev.pando.jdbc.internal.store.Snapshot;
+import dev.pando.jdbc.internal.transaction.MigrationLock;
+import dev.pando.jdbc.internal.transaction.Proposal;
+import dev.pando.jdbc.internal.transaction.Transaction;
+import dev.pando.jdbc.internal.transaction.Transaction.Access;
+import dev.pando.jdbc.internal.transaction.Transaction.Freshness;
+import dev.pando.jdbc.internal.transaction.Transaction.Need;
+import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.transactional.Recording;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the SQL of one {@link Transaction}. Until its first write, it reads a snapshot, unless it must see pending
+ * commits. From then on, it works on a {@link Draft}, which its commit sends to the leader. One thread uses it at a
+ * time.
+ */
+final class SqlTransaction implements Draft.Owner {
+    /** A commit is tried this often however short {@code busy_timeout} is, because a rejection is no wait. */
+    private static final int MIN_ATTEMPTS = 3;
+
+    private final Context context;
+    private final TransactionRunner runner;
+    private final CallLimits limits;
+    private final Recording.State start;
+    private final @Nullable MigrationLock migration;
+    private final SnapshotReads reads = new SnapshotReads();
+
+    private Transaction life;
+    /** Null until a step needs it. */
+    private @Nullable Draft draft;
+    /** The error that has rolled the transaction back; null if there is none. */
+    private @Nullable SQLException failure;
+
+    /** What the transactions of one connection share. */
+    record Context(Database database, ConnectionOptions options, CallLimits limits, OpenSnapshots snapshots) {}
+
+    /** @param migration null unless the connection keeps the lock between its transactions */
+    SqlTransaction(Context context, Recording.State start, @Nullable MigrationLock migration) {
+        this.context = context;
+        this.runner = context.database.transactions;
+        this.limits = context.limits;
+        this.start = start;
+        this.migration = migration;
+        this.life = new Transaction(migration);
+    }
+
+    /** Returns whether a statement has taken the lock, has read or has failed the transaction. */
+    boolean isStarted() {
+        return life.access() != Access.NONE || failure != null;
+    }
+
+    boolean hasOnlyRead() {
+        return life.access() != Access.WRITTEN && failure == null;
+    }
+
+    private Draft draft() {
+        if (draft == null) {
+            draft = new Draft(context.database, limits, start, reads, context.options.statementTimeout(), this);
+        }
+        return draft;
+    }
+
+    @Override
+    public boolean isGuess() {
+        return life.freshness() == Freshness.GUESS && life.access() == Access.NONE;
+    }
+
+    @Override
+    public void touch() {
+        runner.touch(life);
+    }
+
+    @Override
+    public void awaitDecision(Chain chain) throws SQLException {
+        if (life.state() != Transaction.State.RUNNING) {
+            runner.lock(life, Need.LOCK, limits);
+        }
+        runner.awaitDecision(life, chain, limits);
+    }
+
+    // Failures
+
+    private void requireUsable() throws SQLException {
+        if (failure != null) {
+            throw new SQLException(
+                    "The transaction has failed, so call rollback(). Cause: " + failure.getMessage(),
+                    failure.getSQLState(),
+                    failure);
+        }
+    }
+
+    /** Runs work whose failure ends the transaction. An application then runs all of it again, so nothing may remain. */
+    private <T> T failOnError(Backend.Call<T> work) throws SQLException {
+        try {
+            return work.run();
+        } catch (SQLException e) {
+            failure = e;
+            close();
+            throw e;
+        }
+    }
+
+    /** Takes the write lock, like {@code BEGIN IMMEDIATE}. As on SQLite, a first statement that gets none leaves no trace. */
+    void lock() throws SQLException {
+        requireUsable();
+        try {
+            runner.lock(life, Need.LOCK, limits);
+        } catch (SQLException e) {
+            if (isStarted()) {
+                failure = e;
+                close();
+            } else {
+                life = new Transaction(migration);
+            }
+            throw e;
+        }
+        life.note(Access.LOCKED);
+    }
+
+    // Reading
+
+    /** Returns the shape of a statement, without a barrier or the lock. Returns null if that fails. */
+    Compiled.@Nullable Shape tryToDescribe(String sql) throws SQLException {
+        Step<Compiled.Shape> step = Step.describing(sql);
+        if (failure != null) {
+            return null;
+        }
+        if (life.access() == Access.WRITTEN) {
+            return failOnError(() -> draft().peek(step)).value();
+        }
+        Snapshot own = reads.snapshot();
+        return own != null
+                ? Outcome.of(step, own.pool(), own).value()
+                : runOnApplied(step).outcome.value();
+    }
+
+    private record Applied<T>(Outcome<T> outcome, Head head) {}
+
+    private <T> Applied<T> runOnApplied(Step<T> step) throws SQLException {
+        Snapshot snapshot = context.snapshots.take(start);
+        try {
+            return new Applied<>(Outcome.of(step, snapshot.pool(), snapshot), snapshot.head);
+        } finally {
+            snapshot.removeUser();
+        }
+    }
+
+    /** @param locks whether the transaction takes the write lock, if this is its first statement */
+    <T> T read(Step<T> step, boolean locks) throws SQLException {
+        Optional<Outcome<T>> drafted = readDraftIfNeeded(step, locks);
+        if (drafted.isPresent()) {
+            return drafted.get().get();
+        }
+        Snapshot snapshot = snapshot();
+        reads.add(step);
+        return step.run(snapshot.pool(), snapshot);
+    }
+
+    /** Starts a {@code SELECT}. A draft may be dropped at any time, so there the whole result is read at once. */
+    Backend.Opened open(String sql, List<@Nullable Object> values, long maxRows, boolean locks) throws SQLException {
+        Optional<Outcome<Backend.Result>> drafted = readDraftIfNeeded(Step.reading(sql, values, maxRows), locks);
+        if (drafted.isPresent()) {
+            return new Backend.Opened(null, drafted.get().get().rows());
+        }
+        Snapshot snapshot = snapshot();
+        reads.add(new StreamedRead(sql, values, maxRows));
+        return new Backend.Opened(SnapshotCursor.open(snapshot, sql, values, maxRows, limits), null);
+    }
+
+    /** Returns the transaction's snapshot. A transaction without the lock takes one after a barrier. */
+    private Snapshot snapshot() throws SQLException {
+        Snapshot snapshot = reads.snapshot();
+        if (snapshot == null) {
+            context.database.barrier(context.options.consistency(), limits);
+            snapshot = context.snapshots.take(start);
+            reads.begin(snapshot);
+            life.note(Access.SNAPSHOT);
+        }
+        return snapshot;
+    }
+
+    /** Returns an empty value if the step is to run on the transaction's snapshot. */
+    private <T> Optional<Outcome<T>> readDraftIfNeeded(Step<T> step, boolean locks) throws SQLException {
+        requireUsable();
+        boolean needsLock =
+                life.access() == Access.NONE ? locks || life.isMigration() : life.access() != Access.SNAPSHOT;
+        if (!needsLock) {
+            return Optional.empty();
+        }
+        while (true) {
+            lock();
+            Optional<Outcome<T>> outcome = failOnError(() -> readUnderLock(step));
+            if (outcome.isEmpty()) {
+                return outcome;
+            }
+            boolean mayShow = failOnError(() -> settle(step, outcome.get()));
+            if (mayShow) {
+                return outcome;
+            }
+        }
+    }
+
+    private <T> Optional<Outcome<T>> readUnderLock(Step<T> step) throws SQLException {
+        if (life.access() == Access.WRITTEN) {
+            return Optional.of(draft().run(step));
+        }
+        if (life.isMigration()) {
+            beginLatestSnapshot();
+            return Optional.empty();
+        }
+        if (reads.snapshot() != null) {
+            return Optional.empty();
+        }
+        Optional<Outcome<T>> onPending = draft().runIfPending(step);
+        if (onPending.isPresent()) {
+            return onPending;
+        }
+        boolean hasSnapshot = tryToBeginSnapshot();
+        return hasSnapshot ? Optional.empty() : Optional.of(draft().run(step));
+    }
+
+    /** Returns false if the draft has shown the application another state than the applied one. */
+    private boolean tryToBeginSnapshot() throws SQLException {
+        Snapshot snapshot = context.snapshots.take(start);
+        Chain seen = draft().base();
+        if (seen != null && !seen.tip().equals(snapshot.head)) {
+            snapshot.removeUser();
+            return false;
+        }
+        reads.begin(snapshot);
+        return true;
+    }
+
+    /**
+     * While a migration's transaction is open, only its own thread can write, through further connections. Until its
+     * first write, the transaction sees those commits, and does not conflict with them.
+     */
+    private void beginLatestSnapshot() throws SQLException {
+        reads.forget();
+        awaitDecision(runner.chainOn(context.database.store(limits)));
+        reads.begin(context.snapshots.take(start));
+    }
+
+    /**
+     * Decides whether the application may see the outcome of the draft's latest step, which may rest on pending
+     * commits. Returns false if those are lost, and the step must run again.
+     */
+    private <T> boolean settle(Step<T> step, Outcome<T> outcome) throws SQLException {
+        Chain beneath = draft().beneath();
+        boolean hasWritten = life.access() == Access.WRITTEN;
+        if (beneath.isDurable() || (hasWritten && outcome.error() == null)) {
+            life.dependOn(beneath);
+            return true;
+        }
+        if (!hasWritten) {
+            Applied<T> durable = runOnApplied(step);
+            if (durable.outcome.digest().equals(outcome.digest())) {
+                life.noteMatch(beneath, durable.head);
+                return true;
+            }
+        }
+        awaitDecision(beneath);
+        if (!beneath.isDurable()) {
+            draft().retract(step);
+            return false;
+        }
+        life.dependOn(beneath);
+        return true;
+    }
+
+    // Writing
+
+    <T> T write(Step<T> step) throws SQLException {
+        while (true) {
+            lock();
+            if (life.isMigration() && life.access() != Access.WRITTEN) {
+                reads.forget();
+            }
+            life.note(Access.WRITTEN);
+            Outcome<T> outcome = failOnError(() -> draft().run(step));
+            boolean mayShow = failOnError(() -> settle(step, outcome));
+            if (mayShow) {
+                return outcome.get();
+            }
+        }
+    }
+
+    /**
+     * Runs and commits a write in auto-commit mode. The application sees nothing of it before the commit, so it needs no
+     * lock beforehand. If it is slow, the leader rejects it, or an outdated state may have caused its error, it runs again.
+     */
+    <T> T writeAlone(Step<T> step) throws SQLException {
+        long startNanos = context.database.environment.nowNanos();
+        runner.lock(life, Need.LOCK_OR_GUESS, limits);
+        for (int attempt = 1; ; attempt++) {
+            Optional<T> result = tryAlone(step);
+            draft().discard();
+            draft = null;
+            if (result.isPresent()) {
+                return result.get();
+            }
+            requireTimeFor(attempt + 1, startNanos);
+            runner.lock(life, Need.GRANT, limits);
+        }
+    }
+
+    private <T> Optional<T> tryAlone(Step<T> step) throws SQLException {
+        T result;
+        Proposal proposal;
+        try {
+            result = draft().run(step).get();
+            proposal = draft().finish();
+        } catch (SQLException e) {
+            if (life.isOver() || Errors.isStopOrOutage(e)) {
+                throw e;
+            }
+            if (Errors.isConflict(e) || !isOnLatestDurableState()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+        boolean isAccepted = submit(proposal);
+        return isAccepted ? Optional.of(result) : Optional.empty();
+    }
+
+    private boolean isOnLatestDurableState() {
+        Chain beneath = draft().base();
+        return life.freshness() == Freshness.PROVEN && (beneath == null || beneath.isDurable());
+    }
+
+    /** Adds a step that has no result, and that only matters once the transaction writes. */
+    void defer(Consumer<Backend> action) {
+        draft().defer(action);
+    }
+
+    // Ending
+
+    /** Throws only for a violated constraint, which the application may still correct. Any other failure fails the commit. */
+    void checkDeferred() throws SQLException {
+        if (life.access() != Access.WRITTEN || failure != null) {
+            return;
+        }
+        Outcome<Boolean> outcome;
+        try {
+            outcome = failOnError(this::findViolation);
+        } catch (SQLException e) {
+            return; // the commit throws it
+        }
+        outcome.get();
+    }
+
+    private Outcome<Boolean> findViolation() throws SQLException {
+        while (true) {
+            lock();
+            Outcome<Boolean> outcome = draft().peek((pool, backend) -> {
+                backend.checkDeferred();
+                return true;
+            });
+            Chain beneath = draft().beneath();
+            life.dependOn(beneath);
+            if (outcome.error() == null || beneath.isDurable()) {
+                return outcome;
+            }
+            awaitDecision(beneath);
+        }
+    }
+
+    /** Returns once the changes are durable, and this member has applied them. The caller then calls {@link #close}. */
+    void commit() throws SQLException {
+        if (failure != null) {
+            throw failure;
+        }
+        if (life.isOver()) {
+            return;
+        }
+        if (life.access() == Access.WRITTEN) {
+            commitWrites();
+        } else {
+            commitReads();
+        }
+    }
+
+    private void commitWrites() throws SQLException {
+        long startNanos = context.database.environment.nowNanos();
+        for (int attempt = 1; ; attempt++) {
+            requireTimeFor(attempt, startNanos);
+            // In an outage, a request for the lock fails with a known outcome, which a commit would not.
+            runner.lock(life, context.database.canServe() ? Need.LOCK : Need.GRANT, limits);
+            Proposal proposal = draft().finish();
+            life.dependOn(draft().beneath());
+            if (proposal.isEmpty()) {
+                commitReads();
+                return;
+            }
+            boolean isAccepted = submit(proposal);
+            if (isAccepted) {
+                return;
+            }
+        }
+    }
+
+    private void requireTimeFor(int attempt, long startNanos) throws SQLException {
+        if (attempt <= MIN_ATTEMPTS) {
+            return;
+        }
+        limits.requireNotStopped();
+        if (context.database.environment.nowNanos() - startNanos > CallLimits.nanosOf(limits.busyTimeout())) {
+            throw Errors.conflict("Other transactions kept taking the write lock, and busy_timeout has passed.");
+        }
+    }
+
+    /**
+     * SQLite can reuse its write-ahead log only if no snapshot is open when the member applies a commit. The transaction
+     * therefore keeps its snapshot only if it may have lost the lock, and must then check its reads again.
+     */
+    private boolean submit(Proposal proposal) throws SQLException {
+        limits.requireNotStopped();
+        if (reads.snapshot() != null && runner.isWithinLease(life)) {
+            reads.end();
+        }
+        return runner.commit(life, proposal, limits);
+    }
+
+    /** If only the member's clock shows that the reads were up to date, the leader confirms that with an empty commit. */
+    private void commitReads() throws SQLException {
+        Chain drafted = draft == null ? null : draft.base();
+        Head seen = drafted != null ? drafted.tip() : reads.seen();
+        releaseData();
+        touch();
+        if (seen != null && needsProof()) {
+            boolean isConfirmed = runner.commit(life, Proposal.ofReads(seen), limits);
+            if (!isConfirmed && needsProof()) {
+                throw Errors.outdatedReads();
+            }
+        }
+        finish();
+    }
+
+    private boolean needsProof() {
+        return life.freshness() == Freshness.CLOCK
+                && !life.isMigration()
+                && context.options.consistency() == Consistency.LINEARIZABLE;
+    }
+
+    /**
+     * Rolls the transaction back. The application may act on what it has read, so this returns only once the commits
+     * beneath it are durable. The caller then calls {@link #close}.
+     */
+    void rollBack() throws SQLException {
+        releaseData();
+        if (failure == null) {
+            finish();
+        }
+    }
+
+    private void finish() throws SQLException {
+        if (life.hasAskedForTurn() && !life.isOver()) {
+            runner.finish(life, limits);
+        }
+    }
+
+    /** Rolls back whatever is not committed, and ends the turn. It never waits, and open results stay readable. */
+    void close() {
+        try {
+            releaseData();
+        } finally {
+            runner.abort(life);
+        }
+    }
+
+    private void releaseData() {
+        try {
+            if (draft != null) {
+                draft.discard();
+            }
+        } finally {
+            reads.end();
+        }
+    }
+}

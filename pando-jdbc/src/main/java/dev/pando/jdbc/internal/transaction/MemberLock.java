@@ -1,0 +1,205 @@
+package dev.pando.jdbc.internal.transaction;
+
+import static dev.pando.jdbc.internal.transaction.Caller.NEVER;
+
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.jdbc.internal.store.DriverService.Afterwards;
+import dev.pando.jdbc.internal.store.PendingCommit;
+import dev.pando.jdbc.internal.store.WriteLock;
+import dev.pando.jdbc.internal.transaction.Commands.Sent;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * This member's place in the replicated {@link WriteLock}. The member keeps the lock between its transactions, so that
+ * they need no request of their own.
+ */
+final class MemberLock {
+    private static final int RENEWALS_PER_LEASE = 3;
+    /** For how long after its grant the member starts further transactions while another one waits. */
+    private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    enum State {
+        /** The member is not in the queue, once the leader has received all its commands. */
+        FREE,
+        /** A command is in flight that gives the member a place. The applied lock may show an earlier place. */
+        REQUESTED,
+        /** The member waits behind others, as far as it has applied the log. */
+        QUEUED,
+        /** The member has the lock, as far as it has applied the log. */
+        HELD,
+        /** A command was rejected or has failed, so the member may or may not be in the queue. */
+        UNCERTAIN
+    }
+
+    private final String owner;
+    private final long leaseNanos;
+    private final MemberView view;
+    private final Commands commands;
+
+    private State state = State.FREE;
+    /** The number of the command that has last changed the member's place. Earlier responses are outdated. */
+    private long placeCommand;
+    /** The number of the latest command by which the leader has confirmed that place. */
+    private long confirmedCommand;
+    /** Until when no other member can take the lock, by the commands that the leader has confirmed. */
+    private long certainUntilNanos;
+    /** When the latest command was sent that renews the lease. */
+    private long renewedNanos;
+
+    private long heldSinceNanos;
+    /** When the holder's lease may have passed. Only a later request removes a holder that has expired. */
+    private long retryNanos;
+
+    MemberLock(String owner, long leaseNanos, MemberView view, Commands commands) {
+        this.owner = owner;
+        this.leaseNanos = leaseNanos;
+        this.view = view;
+        this.commands = commands;
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** Returns whether the leader has confirmed the lock in response to a given command, or to a later one. */
+    boolean isHeldSince(long command) {
+        return state == State.HELD && confirmedCommand >= command;
+    }
+
+    /** Returns whether, by this member's clock, no other one can have taken the lock. */
+    boolean isWithinLease(long nowNanos) {
+        return nowNanos < certainUntilNanos;
+    }
+
+    boolean isWantedByOthers() {
+        return view.lock().isWantedByOthers(owner);
+    }
+
+    /**
+     * Decides what becomes of the lock after a transaction. Members that write in turn at a low rate release it, because
+     * taking it from an idle holder costs one more commit.
+     *
+     * @param hasWaiters whether further transactions of this member wait
+     */
+    Afterwards afterTransaction(boolean hasWaiters, PendingCommits pending, long nowNanos) {
+        if (isWantedByOthers()) {
+            boolean hasTime = state == State.HELD && nowNanos - heldSinceNanos < SHARE_NANOS;
+            return hasWaiters && hasTime ? Afterwards.KEEP : Afterwards.PASS;
+        }
+        return hasWaiters || pending.areLatest(view.head()) ? Afterwards.KEEP : Afterwards.RELEASE;
+    }
+
+    // Commands
+
+    /** Requests the lock, unless the member must first wait for a response, or for the holder's lease. */
+    void request(long nowNanos) {
+        if (state == State.REQUESTED || (state == State.QUEUED && nowNanos < retryNanos)) {
+            return;
+        }
+        changePlace(State.REQUESTED, sendLock(nowNanos));
+    }
+
+    /** Returns when {@link #request} will send a command, if the member waits behind others. */
+    long retryNanos() {
+        return state == State.QUEUED ? retryNanos : NEVER;
+    }
+
+    long renewalNanos() {
+        return renewedNanos + leaseNanos / RENEWALS_PER_LEASE;
+    }
+
+    void renewIfDue(long nowNanos) {
+        if (state == State.HELD && nowNanos >= renewalNanos()) {
+            sendLock(nowNanos);
+        }
+    }
+
+    private Sent sendLock(long nowNanos) {
+        renewedNanos = nowNanos;
+        return commands.send(new DriverService.Lock(owner, leaseMs()), nowNanos);
+    }
+
+    /** Gives up the lock, or the place in its queue. */
+    void release(long nowNanos) {
+        if (state != State.FREE) {
+            changePlace(State.FREE, commands.send(new DriverService.Unlock(owner), nowNanos));
+        }
+    }
+
+    /** Adds a commit to the commands that are held back. */
+    PendingCommit commit(Proposal proposal, Afterwards afterwards, long nowNanos) {
+        DriverService.Commit commit = proposal.toCommit(owner, afterwards, leaseMs());
+        PendingCommit pending = new PendingCommit(commit, proposal.workNanos());
+        Sent sent = commands.holdBack(commit, pending, nowNanos);
+        renewedNanos = nowNanos;
+        if (afterwards == Afterwards.RELEASE) {
+            changePlace(State.FREE, sent);
+        } else if (afterwards == Afterwards.PASS || state != State.HELD) {
+            changePlace(State.REQUESTED, sent);
+        }
+        return pending;
+    }
+
+    private void changePlace(State next, Sent command) {
+        state = next;
+        placeCommand = command.number();
+    }
+
+    private long leaseMs() {
+        return TimeUnit.NANOSECONDS.toMillis(leaseNanos);
+    }
+
+    // Responses
+
+    /** Returns whether a command concerns the member's present place. */
+    boolean isCurrent(Sent sent) {
+        return sent.number() >= placeCommand && !(sent.command() instanceof DriverService.Unlock);
+    }
+
+    /** @param holderNanos the rest of the holder's lease */
+    void confirmed(Sent sent, long holderNanos, long nowNanos) {
+        if (!isCurrent(sent) || state == State.FREE) {
+            return;
+        }
+        confirmedCommand = sent.number();
+        // The leader counts a lease from a later moment than the sending. Half of it is a margin for the clocks.
+        certainUntilNanos = sent.sentNanos() + leaseNanos / 2;
+        retryNanos = nowNanos + holderNanos;
+        if (state != State.HELD) {
+            state = State.QUEUED; // until the applied lock shows more
+        }
+    }
+
+    void failed(Sent sent) {
+        if (isCurrent(sent)) {
+            state = State.UNCERTAIN;
+        }
+    }
+
+    /** Follows the applied lock, which also shows a grant or a loss that no response announces. */
+    void followApplied(long nowNanos) {
+        if (state != State.QUEUED && state != State.HELD) {
+            return;
+        }
+        WriteLock applied = view.lock();
+        if (applied.holder().equals(owner)) {
+            if (state == State.QUEUED) {
+                heldSinceNanos = nowNanos;
+            }
+            state = State.HELD;
+        } else if (applied.queue().stream().noneMatch(request -> request.owner().equals(owner))) {
+            state = State.UNCERTAIN; // a renewal in flight would put the member back
+        } else {
+            state = State.QUEUED;
+            followHandlers(applied, nowNanos);
+        }
+    }
+
+    /** A turn of the handlers has a shorter lease than the one for which this member may have been waiting. */
+    private void followHandlers(WriteLock applied, long nowNanos) {
+        if (WriteLock.areHandlers(applied.holder())) {
+            long turnMs = applied.activeHolder().isEmpty() ? 0 : applied.expiresMs() - applied.sinceMs();
+            retryNanos = Math.min(retryNanos, nowNanos + TimeUnit.MILLISECONDS.toNanos(turnMs));
+        }
+    }
+}

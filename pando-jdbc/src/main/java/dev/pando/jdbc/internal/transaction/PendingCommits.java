@@ -1,0 +1,62 @@
+package dev.pando.jdbc.internal.transaction;
+
+import dev.pando.jdbc.internal.store.Chain;
+import dev.pando.jdbc.internal.store.Head;
+import dev.pando.jdbc.internal.store.PendingCommit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The commits of this member that the leader has not decided yet, and the transactions that wait for each. */
+final class PendingCommits {
+    /** In the order of their drafts. */
+    private final Map<PendingCommit, List<Transaction>> undecided = new LinkedHashMap<>();
+    /** The state after the last change that this member has proposed; null before the first. */
+    private @Nullable Head last;
+
+    void add(PendingCommit pending) {
+        undecided.put(pending, new ArrayList<>());
+        if (pending.hasChanges()) {
+            last = pending.commit().head();
+        }
+    }
+
+    void addWaiter(PendingCommit pending, Transaction waiter) {
+        Objects.requireNonNull(undecided.get(pending)).add(waiter);
+        waiter.awaited = pending;
+    }
+
+    void removeWaiter(Transaction waiter) {
+        List<Transaction> waiters = undecided.get(waiter.awaited);
+        if (waiters != null) {
+            waiters.remove(waiter);
+        }
+        waiter.awaited = null;
+    }
+
+    /** Removes a commit, and returns the transactions that wait for it. Its own is the first, if it still waits. */
+    List<Transaction> decided(PendingCommit pending) {
+        List<Transaction> waiters = Objects.requireNonNull(undecided.remove(pending));
+        waiters.forEach(waiter -> waiter.awaited = null);
+        return waiters;
+    }
+
+    Chain on(Head applied) {
+        return Chain.of(applied, undecided.keySet());
+    }
+
+    /** Returns whether no other member, and no handler, has written since this member did. */
+    boolean areLatest(Head applied) {
+        return on(applied).tip().equals(last);
+    }
+
+    /** Returns whether a state is the result of one of the commits. A member applies one before it has the response. */
+    boolean leadTo(Head state) {
+        return undecided.keySet().stream()
+                .anyMatch(pending ->
+                        pending.hasChanges() && pending.commit().head().equals(state));
+    }
+}

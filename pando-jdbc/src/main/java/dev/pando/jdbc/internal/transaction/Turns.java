@@ -1,0 +1,124 @@
+package dev.pando.jdbc.internal.transaction;
+
+import static dev.pando.jdbc.internal.transaction.Caller.NEVER;
+
+import dev.pando.jdbc.internal.transaction.Transaction.Access;
+import dev.pando.jdbc.internal.transaction.Transaction.Freshness;
+import dev.pando.jdbc.internal.transaction.Transaction.State;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the turn to one of the member's transactions at a time, in the order of their arrival. Only a transaction's own
+ * calls keep its turn, so a stalled thread loses the lock just as a dead process does.
+ */
+final class Turns {
+    private final long leaseNanos;
+    private final Set<Transaction> queue = new LinkedHashSet<>();
+    /** The transaction that has the turn; null if none has. */
+    private @Nullable Transaction current;
+    /** When the last turn has ended. */
+    private long idleSinceNanos;
+
+    Turns(long leaseNanos) {
+        this.leaseNanos = leaseNanos;
+    }
+
+    @Nullable Transaction current() {
+        return current;
+    }
+
+    boolean hasWaiters() {
+        return !queue.isEmpty();
+    }
+
+    List<Transaction> waiters() {
+        return List.copyOf(queue);
+    }
+
+    boolean isUnused() {
+        return current == null && queue.isEmpty();
+    }
+
+    long idleSinceNanos() {
+        return idleSinceNanos;
+    }
+
+    /**
+     * A holder cannot continue while its own thread waits. If it has only read, it gives up its turn at once, and checks
+     * its reads later. Hibernate's generators of ids need that.
+     */
+    void enqueue(Transaction arriving, long nowNanos) {
+        takeFromStalled(nowNanos);
+        arriving.moveTo(State.QUEUED);
+        Transaction holder = current;
+        if (holder != null && sharesThreadWithHolder(arriving) && holder.access() != Access.WRITTEN) {
+            takeFrom(holder, nowNanos);
+            giveTo(arriving);
+        } else {
+            queue.add(arriving);
+        }
+    }
+
+    /**
+     * Returns whether a waiter's thread has made the holder's last statement. That need not be a deadlock, because an
+     * asynchronous library continues the holder on another thread.
+     */
+    boolean sharesThreadWithHolder(Transaction waiter) {
+        return current != null
+                && current.state() == State.RUNNING
+                && current.thread().equals(waiter.thread());
+    }
+
+    /** Returns when the holder will have stalled, unless it makes a further call. */
+    long stallNanos() {
+        return current != null && current.state() == State.RUNNING ? current.usedNanos + leaseNanos : NEVER;
+    }
+
+    /** A migration keeps its turn, however slow it is. */
+    void takeFromStalled(long nowNanos) {
+        Transaction holder = current;
+        if (holder != null && nowNanos >= stallNanos() && !holder.isMigration()) {
+            takeFrom(holder, nowNanos);
+        }
+    }
+
+    private void takeFrom(Transaction holder, long nowNanos) {
+        if (holder.freshness == Freshness.CLOCK) {
+            holder.freshness = Freshness.LAPSED;
+        }
+        holder.moveTo(State.IDLE);
+        remove(holder, nowNanos);
+    }
+
+    /** Gives a free turn to the first waiter that may have it. */
+    void giveToNext(Predicate<Transaction> isAdmitted) {
+        if (current != null) {
+            return;
+        }
+        for (Transaction waiter : queue) {
+            if (isAdmitted.test(waiter)) {
+                giveTo(waiter);
+                return;
+            }
+        }
+    }
+
+    private void giveTo(Transaction next) {
+        queue.remove(next);
+        next.moveTo(State.LOCKING);
+        current = next;
+    }
+
+    /** Ends a transaction's turn, or its wait for one. */
+    void remove(Transaction leaving, long nowNanos) {
+        queue.remove(leaving);
+        if (leaving.equals(current)) {
+            current = null;
+            idleSinceNanos = nowNanos;
+        }
+    }
+}

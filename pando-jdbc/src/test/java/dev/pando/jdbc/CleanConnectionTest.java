@@ -1,0 +1,230 @@
+package dev.pando.jdbc;
+
+import static dev.pando.jdbc.Sql.elsewhere;
+import static dev.pando.jdbc.Sql.failsWith;
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.io.File;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.NonTransientDataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Interrupts, stops and misuses the connections of a cluster of one, which must then be clean or closed. */
+@Tag("real-clock")
+@Tag("extended")
+final class CleanConnectionTest {
+    private static final String ENDLESS =
+            "WITH RECURSIVE n(i) AS (SELECT v FROM t UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
+
+    private PandoDataSource source;
+    private Connection db;
+    private Connection other;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws SQLException {
+        source = new PandoDataSource("jdbc:pando:" + dir + "?lease=200ms&foreign_keys=true&busy_timeout=3600000");
+        db = source.getConnection();
+        other = source.getConnection();
+        rows(db, "CREATE TABLE t (v PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+    }
+
+    @AfterEach
+    void stop() throws SQLException {
+        db.close();
+        other.close();
+        source.close();
+    }
+
+    private HikariDataSource poolOfOne() {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(source.getUrl());
+        pool.setMaximumPoolSize(1);
+        return pool;
+    }
+
+    @Test
+    void interruptedThreadReadsWritesAndCommits() throws SQLException {
+        Thread.currentThread().interrupt();
+
+        rows(db, "INSERT INTO t VALUES (2)", "BEGIN", "SELECT * FROM t", "INSERT INTO t VALUES (3)", "COMMIT");
+
+        assertThat(rows(db, "SELECT v FROM t")).isEqualTo("1 2 3");
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void poolResetsTheConnectionOfAnInterruptedRequest() throws SQLException {
+        try (HikariDataSource pool = poolOfOne()) {
+            try (Connection borrowed = pool.getConnection()) {
+                rows(borrowed, "DELETE FROM t", "INSERT INTO t VALUES (1)");
+                borrowed.setAutoCommit(false);
+                rows(borrowed, "INSERT INTO t VALUES (2)");
+                Thread.currentThread().interrupt();
+            }
+            assertThat(Thread.interrupted()).isTrue();
+
+            new JdbcTemplate(pool).update("INSERT INTO t VALUES (3)");
+        }
+
+        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 3");
+    }
+
+    @Test
+    void poolKeepsAnOpenTransactionAfterAStatementThatIsNotAllowed() throws SQLException {
+        try (HikariDataSource pool = poolOfOne();
+                Connection borrowed = pool.getConnection()) {
+            borrowed.setAutoCommit(false);
+            rows(borrowed, "INSERT INTO t VALUES (2)");
+
+            failsWith("42000", () -> rows(borrowed, "ATTACH 'other.db' AS other"));
+
+            borrowed.commit();
+        }
+        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ATTACH 'other.db' AS other", "CREATE TEMP TABLE left_over (v)"})
+    void springCallsABrokenRulePermanent(String sql) {
+        JdbcTemplate jdbc = new JdbcTemplate(source);
+
+        assertThatThrownBy(() -> jdbc.execute(sql)).isInstanceOf(NonTransientDataAccessException.class);
+        assertThatThrownBy(() -> jdbc.batchUpdate(sql)).isInstanceOf(NonTransientDataAccessException.class);
+    }
+
+    @Test
+    void failedSwitchToAutoCommitLeavesTheModeUnchanged() throws SQLException {
+        rows(db, "CREATE TABLE child (v REFERENCES t DEFERRABLE INITIALLY DEFERRED)");
+        db.setAutoCommit(false);
+        rows(db, "INSERT INTO child VALUES (9)");
+
+        failsWith("23503", () -> db.setAutoCommit(true));
+
+        assertThat(db.getAutoCommit()).isFalse();
+        db.rollback();
+        assertThat(rows(db, "SELECT count(*) FROM child")).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void abortOrCancelStopsABatch(boolean aborts) throws Exception {
+        int size = 200_000;
+        PreparedStatement insert = db.prepareStatement("INSERT INTO t VALUES (NULL)");
+        for (int i = 0; i < size; i++) {
+            insert.addBatch();
+        }
+        Future<int[]> batch = elsewhere(insert::executeBatch);
+        while (rows(other, "SELECT count(*) FROM t").equals("1")) {
+            Thread.onSpinWait();
+        }
+
+        if (aborts) {
+            db.abort(Runnable::run);
+        } else {
+            insert.cancel();
+        }
+
+        failsWith(aborts ? "08003" : "57014", batch);
+        assertThat(db.isClosed()).isEqualTo(aborts);
+    }
+
+    @Test
+    void abortRollsBackAndALaterRollbackDoesNothing() throws SQLException {
+        db.setAutoCommit(false);
+        rows(db, "DELETE FROM t");
+
+        db.abort(Runnable::run);
+
+        db.rollback();
+        failsWith("08003", db::commit);
+        assertThat(rows(other, "UPDATE t SET v = 2 RETURNING v")).isEqualTo("2");
+    }
+
+    @Test
+    void queryTimeoutStopsAQueryAndKeepsItsTransaction() throws SQLException {
+        db.setAutoCommit(false);
+        Statement limited = db.createStatement();
+        limited.setQueryTimeout(1);
+
+        failsWith("57014", () -> limited.execute(ENDLESS));
+
+        assertThat(rows(db, "UPDATE t SET v = 2 RETURNING v")).isEqualTo("2");
+    }
+
+    @Test
+    void endlessQueryLosesTheLockAndEndsWithItsMember() throws Exception {
+        elsewhere(() -> rows(db, "BEGIN IMMEDIATE")).get();
+        Future<String> endless = elsewhere(() -> rows(db, ENDLESS));
+        Sql.awaitRunningQuery();
+
+        assertThat(rows(other, "UPDATE t SET v = 2 RETURNING v")).isEqualTo("2");
+        assertThat(endless).isNotDone();
+
+        source.close();
+        assertThatThrownBy(endless::get).hasCauseInstanceOf(SQLException.class);
+    }
+
+    private static int openFiles() {
+        return new File("/proc/self/fd").list().length;
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void resultsThatAreNeverClosedKeepABoundedNumberOfFilesOpen() throws SQLException {
+        int before = openFiles();
+        for (int i = 0; i < 100; i++) {
+            Sql.text(db.createStatement().executeQuery("SELECT v FROM t"));
+            rows(other, "UPDATE t SET v = v + 1");
+        }
+        assertThat(openFiles() - before).as("after finished results").isLessThan(20);
+
+        for (int i = 0; i < 200; i++) {
+            assertThat(db.createStatement().executeQuery("SELECT v FROM t").next())
+                    .isTrue();
+            rows(other, "UPDATE t SET v = v + 1");
+        }
+        assertThat(openFiles() - before).as("after unfinished results").isLessThan(150);
+    }
+
+    @Test
+    void manyOpenResultsOfOneStateStayReadable() throws SQLException {
+        ResultSet first = db.createStatement().executeQuery("SELECT v FROM t");
+        for (int i = 0; i < 100; i++) {
+            db.createStatement().executeQuery("SELECT v FROM t");
+        }
+
+        assertThat(Sql.text(first)).isEqualTo("1");
+    }
+
+    @Test
+    void finishedResultStillDescribesItself() throws SQLException {
+        rows(db, "CREATE TABLE prices (amount DECIMAL(10,2) NOT NULL)", "INSERT INTO prices VALUES (1), (2)");
+        ResultSet result = db.createStatement().executeQuery("SELECT amount FROM prices");
+
+        assertThat(Sql.text(result)).isEqualTo("1 2");
+
+        assertThat(result.next()).isFalse();
+        assertThat(result.isAfterLast()).isTrue();
+        assertThat(result.getRow()).isEqualTo(2);
+        assertThat(result.getMetaData().getColumnTypeName(1)).isEqualTo("DECIMAL");
+        assertThat(result.getMetaData().getTableName(1)).isEqualTo("prices");
+    }
+}

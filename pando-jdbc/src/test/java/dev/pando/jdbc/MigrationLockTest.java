@@ -1,0 +1,103 @@
+package dev.pando.jdbc;
+
+import static dev.pando.jdbc.Sql.elsewhere;
+import static dev.pando.jdbc.Sql.failsWith;
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.service.ServiceClient;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses a connection as Flyway does, beside others on its own member and on another one. */
+@Tag("slow")
+@Tag("real-clock")
+final class MigrationLockTest {
+    private static final String READ = "SELECT v FROM t";
+
+    private ThreeMembers cluster;
+    private Connection tool;
+    private Connection local;
+    private Connection remote;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws SQLException {
+        cluster = new ThreeMembers(dir, "10m");
+        tool = cluster.connect(1);
+        local = DriverManager.getConnection(cluster.urls.get(1) + "&busy_timeout=0");
+        remote = DriverManager.getConnection(cluster.urls.get(2) + "&busy_timeout=0");
+        rows(tool, "CREATE TABLE t AS SELECT 1 AS v");
+        tool.setClientInfo(Database.KEEP_LOCK, "true");
+    }
+
+    @AfterEach
+    void stop() throws SQLException {
+        tool.close();
+        local.close();
+        remote.close();
+        cluster.close();
+    }
+
+    @Test
+    void otherMembersStayLockedOutWhileASecondConnectionWrites() throws SQLException {
+        rows(tool, "BEGIN", READ);
+
+        rows(local, "UPDATE t SET v = v * 100");
+
+        failsWith("40001", () -> rows(remote, "DELETE FROM t"));
+        assertThat(rows(tool, "UPDATE t SET v = v + 1", "COMMIT", READ)).isEqualTo("101");
+        failsWith("40001", () -> rows(remote, "DELETE FROM t"));
+
+        tool.setClientInfo(Database.KEEP_LOCK, "false");
+        assertThat(rows(remote, "PRAGMA busy_timeout = 60000", "DELETE FROM t RETURNING v"))
+                .isEqualTo("101");
+    }
+
+    @Test
+    void otherThreadsWriteOnlyBetweenTheToolsTransactions() throws Exception {
+        rows(tool, "BEGIN", READ);
+        rows(local, "UPDATE t SET v = 2");
+        failsWith("40001", elsewhere(() -> rows(local, "UPDATE t SET v = 3")));
+
+        rows(tool, "COMMIT");
+
+        assertThat(elsewhere(() -> rows(local, "UPDATE t SET v = 4", READ)).get())
+                .isEqualTo("4");
+    }
+
+    @Test
+    void secondToolOnTheSameMemberWaitsForTheFirst() throws Exception {
+        rows(tool, READ);
+        local.setClientInfo(Database.KEEP_LOCK, "true");
+        Future<String> second = Sql.untilItWaits(() -> rows(local, READ));
+
+        rows(tool, "UPDATE t SET v = 2");
+        tool.close();
+
+        assertThat(second.get()).isEqualTo("2");
+    }
+
+    @Test
+    void memberThatHasLostTheLockToAWriterCommitsNothingMore() throws SQLException {
+        rows(tool, READ);
+        ServiceClient service = SqlService.SERVICE.of(cluster.memberAt(2));
+        service.submit(new DriverService.Unlock(service.read(new DriverService.Holder())));
+        rows(remote, "PRAGMA busy_timeout = 60000", "UPDATE t SET v = v * 100");
+
+        failsWith("40001", () -> rows(local, "PRAGMA busy_timeout = 60000", "UPDATE t SET v = v * 100"));
+        failsWith("40001", () -> rows(tool, "UPDATE t SET v = v * 100"));
+
+        tool.close();
+        assertThat(rows(local, "UPDATE t SET v = v + 1", READ)).isEqualTo("101");
+    }
+}

@@ -1,0 +1,247 @@
+package dev.pando.jdbc.internal.transaction;
+
+import static dev.pando.jdbc.internal.transaction.ScriptedMember.LEASE_MS;
+import static dev.pando.jdbc.internal.transaction.ScriptedMember.OTHER;
+import static dev.pando.jdbc.internal.transaction.ScriptedMember.OWNER;
+import static dev.pando.jdbc.internal.transaction.ScriptedMember.caller;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.jdbc.internal.store.Chain;
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.jdbc.internal.store.Head;
+import dev.pando.jdbc.internal.store.PendingCommit.Decision;
+import dev.pando.jdbc.internal.transaction.Caller.Stop;
+import dev.pando.jdbc.internal.transaction.MemberView.Health;
+import dev.pando.jdbc.internal.transaction.Transaction.Freshness;
+import dev.pando.jdbc.internal.transaction.Transaction.State;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Scripts single rules of a transaction's life. */
+final class TransactionCoreTest {
+    private static final long HOUR_MS = 3_600_000;
+
+    private final ScriptedMember member = new ScriptedMember();
+
+    /** Leaves the member with the lock, and without a transaction. */
+    private void keepLock() {
+        for (int i = 0; i < 2; i++) {
+            member.commit(member.writer("earlier"));
+            member.respond();
+        }
+    }
+
+    @Test
+    void keptLockNeedsNoRequestAndIsReleasedWhenIdle() {
+        keepLock();
+
+        Transaction next = member.begin(caller("a", 0));
+        assertThat(next.state()).isEqualTo(State.RUNNING);
+        assertThat(next.freshness()).isEqualTo(Freshness.CLOCK);
+
+        member.run(() -> member.core.finish(next, caller("a", 0)));
+        member.pass(499);
+        assertThat(member.inFlight).isEmpty();
+        member.pass(1);
+        assertThat(member.commandsInFlight()).containsExactly(DriverService.Unlock.class);
+    }
+
+    @Test
+    void keptLockIsNotTrustedAfterHalfALease() {
+        Transaction slow = member.writer("a");
+        Transaction next = member.begin(caller("b", HOUR_MS));
+        member.pass(LEASE_MS / 2);
+
+        member.run(() -> member.core.abort(slow));
+
+        assertThat(next.state()).isEqualTo(State.LOCKING);
+        member.respond();
+        assertThat(next.freshness()).isEqualTo(Freshness.PROVEN);
+    }
+
+    @Test
+    void busyMemberPassesTheLockOnAfterItsShare() {
+        Transaction first = member.writer("a");
+        Transaction next = member.begin(caller("b", HOUR_MS));
+        member.otherRequests();
+        member.pass(20);
+
+        member.commit(first);
+        member.respond();
+
+        assertThat(member.lock.holder()).isEqualTo(OTHER);
+        assertThat(next.state()).isEqualTo(State.LOCKING);
+    }
+
+    @Test
+    void memberThatWasRemovedFromTheQueueAsksAgainAtOnce() {
+        member.writer("leaked");
+        member.pass(LEASE_MS);
+        member.otherRequests();
+
+        member.begin(caller("b", HOUR_MS));
+
+        assertThat(member.commandsInFlight()).containsExactly(DriverService.Lock.class);
+    }
+
+    @Test
+    void tenThousandWaitersTakeTheirTurnsInOrder() {
+        Transaction holder = member.writer("holder");
+        List<Transaction> waiters = IntStream.range(0, 10_000)
+                .mapToObj(i -> member.begin(caller("thread " + i, HOUR_MS)))
+                .toList();
+        member.commit(holder);
+
+        for (Transaction waiter : waiters) {
+            assertThat(waiter.state()).isEqualTo(State.RUNNING);
+            member.commit(waiter);
+            member.respond();
+        }
+        assertThat(member.head.number()).isEqualTo(10_001);
+    }
+
+    @Test
+    void threadThatWaitsForItsOwnWritesFailsAfterALease() {
+        Transaction outer = member.writer("a");
+        Transaction inner = member.begin(caller("a", HOUR_MS));
+
+        member.pass(LEASE_MS - 1);
+        assertThat(inner.state()).isEqualTo(State.QUEUED);
+        member.pass(1);
+
+        assertThat(inner.failure()).isEqualTo(Failure.OWN_THREAD);
+        assertThat(outer.state()).isEqualTo(State.RUNNING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    void commitOnAMemberThatServesWaitsForItsOutcome(Stop stop) {
+        Transaction committing = member.writer("a");
+        member.commit(committing);
+        member.pass(60_000);
+
+        member.check(committing, stop);
+        member.respond();
+
+        assertThat(committing.state()).isEqualTo(State.ENDED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE,29999,COMMITTING", "INTERRUPTED,29999,COMMITTING", "CANCELLED,0,IN_DOUBT", "NONE,30000,IN_DOUBT"})
+    void commitInAnOutageIsInDoubtOnlyAfterACancellationOrALongWait(Stop stop, long waitedMs, State expected) {
+        Transaction committing = member.writer("a");
+        member.commit(committing);
+        member.health = Health.UNAVAILABLE;
+        member.pass(waitedMs);
+
+        member.check(committing, stop);
+
+        assertThat(committing.state()).isEqualTo(expected);
+    }
+
+    @Test
+    void commandThatFailsWithAnUnknownOutcomeLeavesItsTransactionInDoubt() {
+        Transaction committing = member.writer("a");
+        member.commit(committing);
+
+        member.run(() -> member.core.failed(member.inFlight.remove(), Decision.UNKNOWN, new IllegalStateException()));
+
+        assertThat(committing.state()).isEqualTo(State.IN_DOUBT);
+    }
+
+    @Test
+    void busyTimeoutOfZeroOutlastsARoundTrip() {
+        Transaction locking = member.begin(caller("a", 0));
+        member.pass(4_000);
+
+        member.check(locking, Stop.INTERRUPTED);
+        member.respond();
+
+        assertThat(locking.state()).isEqualTo(State.RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVING,true,BUSY", "BEHIND,false,BUSY", "UNAVAILABLE,true,BUSY", "UNAVAILABLE,false,OUTAGE"})
+    void waitForAnotherHolderIsAnOutageOnlyIfTheLeaderDoesNotRespond(Health health, boolean responds, Failure failure) {
+        member.otherRequests();
+        member.responds = responds;
+        Transaction locking = member.begin(caller("a", 9_500));
+        for (int second = 0; second < 9; second++) {
+            member.pass(1_000);
+            member.otherRequests();
+        }
+        member.responds = false;
+        member.pass(500);
+        member.health = health;
+
+        member.check(locking, Stop.NONE);
+
+        assertThat(locking.failure()).isEqualTo(failure);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,ENDED", "true,FAILED"})
+    void endWithoutACommitSharesTheFateOfTheCommitsThatItHasSeen(boolean isLost, State expected) {
+        Transaction first = member.writer("a");
+        Transaction next = member.begin(caller("b", HOUR_MS));
+        member.commit(first);
+        next.dependOn(member.chain());
+
+        member.run(() -> member.core.finish(next, caller("b", 0)));
+        member.check(next, Stop.INTERRUPTED);
+        assertThat(next.state()).isEqualTo(State.CONFIRMING);
+        if (isLost) {
+            member.otherWrites();
+        }
+        member.respond();
+
+        assertThat(next.state()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,ENDED", "1,CONFIRMING"})
+    void readsThatMatchDifferentDurableStatesDependOnThePendingCommits(int secondState, State expected) {
+        Transaction first = member.writer("a");
+        Transaction next = member.begin(caller("b", HOUR_MS));
+        member.commit(first);
+        Chain beneath = member.chain();
+        next.noteMatch(beneath, new Head(0, 0));
+        next.noteMatch(beneath, new Head(secondState, 0));
+
+        member.run(() -> member.core.finish(next, caller("b", 0)));
+
+        assertThat(next.state()).isEqualTo(expected);
+    }
+
+    @Test
+    void slowMigrationKeepsItsTurnAndTheLock() {
+        member.responds = true;
+        Transaction migration = member.begin(new Transaction(new MigrationLock()), caller("tool", 0));
+        member.pass(1);
+        Transaction other = member.begin(caller("other", HOUR_MS));
+
+        for (int i = 0; i < 10; i++) {
+            member.pass(LEASE_MS);
+            member.otherRequests();
+        }
+
+        assertThat(member.lock.holder()).isEqualTo(OWNER);
+        assertThat(List.of(migration.state(), other.state())).containsExactly(State.RUNNING, State.QUEUED);
+    }
+
+    @Test
+    void migrationCommitsNothingAfterAnotherMembersWrite() {
+        Transaction migration = member.begin(new Transaction(new MigrationLock()), caller("tool", 0));
+        member.respond();
+        member.otherWrites();
+
+        member.commit(migration);
+
+        assertThat(migration.failure()).isEqualTo(Failure.LOST_MIGRATION_LOCK);
+        assertThat(member.commandsInFlight()).doesNotContain(DriverService.Commit.class);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.pando.jdbc.simulation;
+
+import dev.pando.Consistency;
+import dev.pando.RaftOptions;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.jdbc.internal.connection.ConnectionOptions;
+import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.store.DriverProvider;
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.jdbc.internal.store.DriverStore;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** The driver in one simulated process, with a pool of connections. */
+final class DriverProcess {
+    private static final DatabaseOptions OPTIONS = DatabaseOptions.DEFAULT.withForeignKeys(false);
+
+    final SimulatedThreads threads;
+    /** The connections that no caller uses. */
+    final Deque<Connection> idle = new ArrayDeque<>();
+
+    private final Duration lease;
+    private final List<Connection> opened = new ArrayList<>();
+    private int maxEntryBytes;
+    private LocalMember member;
+    private DriverStore store;
+    private Database database;
+
+    DriverProcess(SimulatedThreads threads, Duration lease) {
+        this.threads = threads;
+        this.lease = lease;
+    }
+
+    RaftOptions register(RaftOptions base) {
+        maxEntryBytes = base.maxEntryBytes();
+        DriverProvider provider = new DriverProvider(
+                DriverService.SERVICE,
+                OPTIONS,
+                this::onOpen,
+                () -> member == null ? ProtocolLevel.LOWEST : member.committedProtocolLevel());
+        return DriverService.SERVICE.transactional(provider).register(base);
+    }
+
+    private void onOpen(DriverStore next) {
+        store = next;
+        next.onLockChange(() -> {
+            if (database != null) {
+                database.onLockChange();
+            }
+        });
+    }
+
+    /** Returns false while the member has not opened its store. */
+    boolean attach(LocalMember running) {
+        if (database == null && store != null) {
+            member = running;
+            database = new Database(member, () -> store, OPTIONS, maxEntryBytes, lease, threads);
+        }
+        return database != null;
+    }
+
+    Connection connect(Duration busyTimeout, Consistency consistency) throws SQLException {
+        Connection connection = database.connect(
+                new ConnectionOptions("jdbc:pando:", false, 0, busyTimeout, Duration.ofSeconds(30), consistency));
+        opened.add(connection);
+        return connection;
+    }
+
+    /** Frees the native memory and the files, which a simulated crash does not. */
+    void close() {
+        threads.kill();
+        for (Connection connection : opened) {
+            try {
+                connection.abort(Runnable::run);
+            } catch (SQLException e) {
+                throw new AssertionError("An abort has failed.", e);
+            }
+        }
+        opened.clear();
+        if (store != null && !store.writer.isClosed()) {
+            store.close();
+        }
+    }
+}
