@@ -107,6 +107,11 @@ test_modules() {
   maven "${command[@]}" -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
 }
 
+# test_virtual_threads HOME: repeats the test of a JDBC pool on that JDK, because JDK 17 has no virtual threads.
+test_virtual_threads() {
+  test_modules -Dtest=PoolFaultsTest "-Djvm=$1/bin/java" pando-jdbc
+}
+
 test_comparison_harness() {
   maven -f dev/benchmarks/compare -pl :compare-harness test
 }
