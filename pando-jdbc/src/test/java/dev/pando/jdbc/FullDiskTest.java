@@ -65,6 +65,7 @@ final class FullDiskTest {
                         .isInstanceOf(SQLException.class)
                         .hasMessageContaining("disk is full");
                 assertThat(rows(db, COUNT)).isEqualTo("1");
+                assertThat(db.isValid(1)).isTrue();
 
                 disk.free();
                 member.awaitReady(RealClock.TIMEOUT);

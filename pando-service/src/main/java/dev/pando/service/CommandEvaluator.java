@@ -191,6 +191,9 @@ final class CommandEvaluator<W> {
 
     private Effect failure(TransactionBatch batch, HandlerRun run, Request request, Throwable thrown) {
         Throwable cause = run.causeOf(thrown);
+        if (request.type.isOfStore() && cause instanceof NotDoneException notDone) {
+            throw notDone;
+        }
         boolean isFault = run.hasExceededLimit() || cause instanceof HandlerFailedException;
         if (cause instanceof CommandRejectedException rejected && !isFault) {
             return rejection(run, request, rejected);

@@ -42,7 +42,11 @@ public interface SharedStore {
      */
     byte[] beginEvaluation(Attendance members, long timeMs);
 
-    /** Like {@link EffectStore#evaluate}, for a {@link Request}. */
+    /**
+     * Like {@link EffectStore#evaluate}, for a {@link Request}.
+     *
+     * @throws dev.pando.NotDoneException if the leader cannot run the request now, as when its disk is full
+     */
     Evaluated evaluateOwn(Attempt attempt, Command<?> request, long timeMs);
 
     /** Runs a {@link Request} on the applied state. */

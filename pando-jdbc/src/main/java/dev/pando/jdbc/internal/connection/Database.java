@@ -2,7 +2,9 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.Consistency;
 import dev.pando.Member;
+import dev.pando.Readiness;
 import dev.pando.internal.service.AppliedBarrier;
+import dev.pando.internal.service.OutsideEditException;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.jdbc.internal.store.PlainFiles;
@@ -155,8 +157,16 @@ public final class Database {
         }
     }
 
+    /** After another program has edited the database, the member rebuilds it at once. Any other failure is thrown. */
+    void awaitRebuild(RuntimeException failure, CallLimits limits) throws SQLException {
+        if (!OutsideEditException.hasCaused(failure)) {
+            throw errorOf(failure);
+        }
+        await(byQuery, limits);
+    }
+
     /** Returns the error for an exception of the member or its store, in a call that has changed nothing. */
-    SQLException errorOf(Throwable failure) {
+    private SQLException errorOf(Throwable failure) {
         return Errors.ofMember(failure, view.readiness());
     }
 
@@ -179,7 +189,8 @@ public final class Database {
             try {
                 snapshot = current.snapshots.take(connection, shouldStop);
             } catch (RuntimeException e) {
-                throw errorOf(e);
+                awaitRebuild(e, limits);
+                continue;
             }
             if (snapshot != null) {
                 return snapshot;
@@ -203,6 +214,12 @@ public final class Database {
 
     boolean canServe() {
         return view.readiness().isReady();
+    }
+
+    /** A pool lends out only valid connections, and a member whose disk is full can still read. */
+    boolean isValid() {
+        Readiness readiness = view.readiness();
+        return readiness.isReady() || readiness.state() == Readiness.State.DISK_UNWRITABLE;
     }
 
     public Connection connect(ConnectionOptions connection) throws SQLException {

@@ -204,7 +204,12 @@ final class Draft implements Drafter {
             if (current.writer.isClosed() || attempt.hasYielded()) {
                 return Optional.empty();
             }
-            throw Objects.requireNonNullElseGet(attempt.exceeded(), () -> database.errorOf(e));
+            SQLException exceeded = attempt.exceeded();
+            if (exceeded != null) {
+                throw exceeded;
+            }
+            database.awaitRebuild(e, limits);
+            return Optional.empty();
         }
     }
 

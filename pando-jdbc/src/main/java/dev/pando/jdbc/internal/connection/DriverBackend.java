@@ -425,7 +425,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public boolean isValid() {
-        return database.canServe();
+        return database.isValid();
     }
 
     @Override

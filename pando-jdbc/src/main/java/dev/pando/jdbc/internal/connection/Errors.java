@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.ClosedException;
 import dev.pando.CommandRejectedException;
+import dev.pando.HandlerFailedException;
 import dev.pando.NotDoneException;
 import dev.pando.OverloadedException;
 import dev.pando.Readiness;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLNonTransientException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
@@ -151,6 +153,9 @@ final class Errors {
     /** Returns the error for an exception of the member or its store, in a call that has changed nothing. */
     static SQLException ofMember(Throwable cause, Readiness readiness) {
         String message = String.valueOf(cause.getMessage());
+        if (cause instanceof HandlerFailedException) {
+            return new SQLNonTransientException(message, "58000", cause);
+        }
         if (cause instanceof CommandRejectedException) {
             return notAllowed(message, cause);
         }

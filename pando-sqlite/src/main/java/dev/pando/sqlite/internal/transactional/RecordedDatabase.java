@@ -3,6 +3,7 @@ package dev.pando.sqlite.internal.transactional;
 import dev.pando.CommandRejectedException;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
+import dev.pando.NotDoneException;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.service.store.Attempt;
@@ -154,7 +155,7 @@ public final class RecordedDatabase implements AutoCloseable {
     public void verify(Attempt attempt, byte[] changes, long dateMs) {
         boolean hasSpace = hasSpaceFor(changes.length);
         if (!hasSpace) {
-            throw new CommandRejectedException(EffectStore.DISK_FULL);
+            throw new NotDoneException(EffectStore.DISK_FULL);
         }
         ChangesReader writes = new ChangesReader(changes);
         if (writes.isDated() && attempt.protocolLevel() < FeatureLevel.DATED_WRITES) {
