@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.pando.jdbc.internal.connection.Database;
 import java.io.File;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -144,6 +145,32 @@ final class CleanConnectionTest {
 
         failsWith(aborts ? "08003" : "57014", batch);
         assertThat(db.isClosed()).isEqualTo(aborts);
+    }
+
+    @Test
+    void cancelOfAnEarlierStatementDoesNotHitTheRunningOne() throws Exception {
+        Statement earlier = db.createStatement();
+        earlier.execute("SELECT 1");
+        other.setClientInfo(Database.KEEP_LOCK, "true");
+        rows(other, "BEGIN", "UPDATE t SET v = 2");
+        Future<String> waiting = Sql.untilItWaits(() -> rows(db, "UPDATE t SET v = v * 10 RETURNING v"));
+
+        earlier.cancel();
+        rows(other, "COMMIT");
+
+        assertThat(waiting.get()).isEqualTo("20");
+    }
+
+    @Test
+    void commitFailsAfterAStatementHasRolledBackEarlierWrites() throws SQLException {
+        db.setAutoCommit(false);
+        rows(db, "INSERT INTO t VALUES (2)");
+        failsWith("23505", () -> rows(db, "INSERT OR ROLLBACK INTO t VALUES (1)"));
+
+        failsWith("23505", () -> rows(db, "INSERT INTO t VALUES (3)"));
+        failsWith("23505", db::commit);
+
+        assertThat(rows(db, "SELECT v FROM t")).isEqualTo("1");
     }
 
     @Test

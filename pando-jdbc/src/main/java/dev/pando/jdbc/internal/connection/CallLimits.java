@@ -26,7 +26,10 @@ final class CallLimits {
     /** When the running call first asked for its length. */
     private long startNanos = NEVER;
 
-    private volatile boolean isCancelled;
+    /** Identifies the statement of the running or the latest call; null before the first. */
+    private volatile @Nullable Object running;
+    /** The statement whose latest run the application has cancelled; null if there is none. */
+    private volatile @Nullable Object cancelled;
     /** Why the connection has closed itself, or was aborted; null while it is usable. */
     private volatile @Nullable SQLException closedBy;
     /** Null unless the running call waits. */
@@ -66,13 +69,19 @@ final class CallLimits {
     // The running call
 
     /** @param continuesStatement whether the call reads a result, to which an earlier cancellation still applies */
-    void beginCall(boolean continuesStatement) {
+    void beginCall(Object statement, boolean continuesStatement) {
         queryTimeoutSeconds = 0;
         queryEndNanos = NEVER;
         startNanos = NEVER;
-        if (!continuesStatement && isCancelled) {
-            isCancelled = false;
+        if (!continuesStatement && statement.equals(cancelled)) {
+            cancelled = null;
         }
+        running = statement;
+    }
+
+    private boolean isCancelled() {
+        Object statement = cancelled;
+        return statement != null && statement.equals(running);
     }
 
     int queryTimeoutSeconds() {
@@ -99,7 +108,7 @@ final class CallLimits {
 
     /** Returns the error with which the call must end now, or null. As on SQLite, an interrupt stops no statement. */
     @Nullable SQLException stopError() {
-        if (closedBy != null || isCancelled) {
+        if (closedBy != null || isCancelled()) {
             return cancellation();
         }
         boolean hasTimedOut = queryEndNanos != NEVER && environment.nowNanos() >= queryEndNanos;
@@ -140,7 +149,7 @@ final class CallLimits {
     }
 
     private Stop stopAfter(boolean wasInterrupted) {
-        if (closedBy != null || isCancelled) {
+        if (closedBy != null || isCancelled()) {
             return Stop.CANCELLED;
         }
         return wasInterrupted ? Stop.INTERRUPTED : Stop.NONE;
@@ -148,9 +157,12 @@ final class CallLimits {
 
     // Any thread
 
-    void cancel() {
-        isCancelled = true;
-        wake();
+    /** A late cancellation must not hit another statement, which may be that of a pool's next borrower. */
+    void cancel(Object statement) {
+        if (statement.equals(running)) {
+            cancelled = statement;
+            wake();
+        }
     }
 
     /** Ends the running call and all later ones. The JDBC layer then closes the connection. */

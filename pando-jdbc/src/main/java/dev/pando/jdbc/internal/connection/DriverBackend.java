@@ -266,7 +266,7 @@ final class DriverBackend implements Backend {
                 changedRows = 0;
             }
             if (e instanceof Step.RollbackDemand demand) {
-                rollBack.run();
+                rollBackFor(demand.error, rollBack);
                 throw demand.error;
             }
             throw e;
@@ -274,6 +274,15 @@ final class DriverBackend implements Backend {
         changedRows = written.changedRows();
         lastRowId = written.lastRowId();
         return written.result();
+    }
+
+    /** If the application ignores the loss of earlier writes, its commit must not store only the later ones. */
+    private void rollBackFor(SQLException error, Runnable rollBack) {
+        boolean losesWrites = transaction != null && transaction.hasSucceededInWriting();
+        rollBack.run();
+        if (losesWrites && isInTransaction) {
+            openTransaction().fail(translate(error));
+        }
     }
 
     @Override
@@ -387,8 +396,8 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    public void beginCall(boolean readsResult) {
-        limits.beginCall(readsResult);
+    public void beginCall(Object statement, boolean readsResult) {
+        limits.beginCall(statement, readsResult);
         if (transaction != null) {
             transaction.touch();
         }
@@ -429,8 +438,8 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    public void cancel() {
-        limits.cancel();
+    public void cancel(Object statement) {
+        limits.cancel(statement);
     }
 
     @Override

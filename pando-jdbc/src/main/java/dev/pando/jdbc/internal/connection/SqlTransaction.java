@@ -41,6 +41,8 @@ final class SqlTransaction implements Draft.Owner {
     /** The error that has rolled the transaction back; null if there is none. */
     private @Nullable SQLException failure;
 
+    private int successfulWrites;
+
     /** What the transactions of one connection share. */
     record Context(Database database, ConnectionOptions options, CallLimits limits, OpenSnapshots snapshots) {}
 
@@ -61,6 +63,10 @@ final class SqlTransaction implements Draft.Owner {
 
     boolean hasOnlyRead() {
         return life.access() != Access.WRITTEN && failure == null;
+    }
+
+    boolean hasSucceededInWriting() {
+        return successfulWrites > 0;
     }
 
     private Draft draft() {
@@ -104,10 +110,15 @@ final class SqlTransaction implements Draft.Owner {
         try {
             return work.run();
         } catch (SQLException e) {
-            failure = e;
-            close();
+            fail(e);
             throw e;
         }
+    }
+
+    /** Rolls the transaction back. Its further statements and its commit fail. */
+    void fail(SQLException error) {
+        failure = error;
+        close();
     }
 
     /** Takes the write lock, like {@code BEGIN IMMEDIATE}. As on SQLite, a first statement that gets none leaves no trace. */
@@ -117,8 +128,7 @@ final class SqlTransaction implements Draft.Owner {
             runner.lock(life, Need.LOCK, limits);
         } catch (SQLException e) {
             if (isStarted()) {
-                failure = e;
-                close();
+                fail(e);
             } else {
                 life = new Transaction(migration);
             }
@@ -290,7 +300,9 @@ final class SqlTransaction implements Draft.Owner {
             Outcome<T> outcome = failOnError(() -> draft().run(step));
             boolean mayShow = failOnError(() -> settle(step, outcome));
             if (mayShow) {
-                return outcome.get();
+                T result = outcome.get();
+                successfulWrites++;
+                return result;
             }
         }
     }

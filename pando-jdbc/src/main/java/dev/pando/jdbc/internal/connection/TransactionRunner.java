@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -31,6 +32,9 @@ import java.util.function.Supplier;
  * them while their transactions wait, and submits the core's commands. It decides nothing. Thread-safe.
  */
 final class TransactionRunner {
+    /** An earlier timer does not cancel a later one, so this bounds their number. */
+    private static final long MAX_TIMER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final ServiceClient client;
     private final LocalView view;
     private final DriverEnvironment environment;
@@ -174,8 +178,9 @@ final class TransactionRunner {
 
     private void setTimer(long dueNanos, long nowNanos) {
         if (dueNanos < timerNanos) {
-            timerNanos = dueNanos;
-            environment.schedule(Math.max(0, dueNanos - nowNanos), () -> run(() -> forgetTimer(dueNanos)));
+            long fireNanos = Math.min(dueNanos, nowNanos + MAX_TIMER_NANOS);
+            timerNanos = fireNanos;
+            environment.schedule(Math.max(0, fireNanos - nowNanos), () -> run(() -> forgetTimer(fireNanos)));
         }
     }
 

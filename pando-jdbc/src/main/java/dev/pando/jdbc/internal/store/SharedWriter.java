@@ -103,8 +103,9 @@ public final class SharedWriter {
         }
         boolean isAvailable = false;
         try {
-            if (isReserved && !isClosed) {
-                boolean unused = isFree.await(POLL_MS, TimeUnit.MILLISECONDS);
+            long leftNanos = TimeUnit.MILLISECONDS.toNanos(POLL_MS);
+            while (isReserved && !isClosed && leftNanos > 0) {
+                leftNanos = isFree.awaitNanos(leftNanos);
             }
             isAvailable = !isReserved || isClosed;
             return isAvailable;

@@ -18,6 +18,9 @@ final class MemberLock {
     /** For how long after its grant the member starts further transactions while another one waits. */
     private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** A member that is paused or cut off must not lose a migration's lock. If it crashes, the leader notices that. */
+    private static final int LEASES_OF_MIGRATION = 60;
+
     enum State {
         /** The member is not in the queue, once the leader has received all its commands. */
         FREE,
@@ -37,6 +40,8 @@ final class MemberLock {
     private final Commands commands;
 
     private State state = State.FREE;
+    /** The lease that the member's commands ask for. */
+    private long wantedLeaseMs;
     /** The number of the command that has last changed the member's place. Earlier responses are outdated. */
     private long placeCommand;
     /** The number of the latest command by which the leader has confirmed that place. */
@@ -55,6 +60,7 @@ final class MemberLock {
         this.leaseNanos = leaseNanos;
         this.view = view;
         this.commands = commands;
+        this.wantedLeaseMs = TimeUnit.NANOSECONDS.toMillis(leaseNanos);
     }
 
     State state() {
@@ -116,7 +122,7 @@ final class MemberLock {
 
     private Sent sendLock(long nowNanos) {
         renewedNanos = nowNanos;
-        return commands.send(new DriverService.Lock(owner, leaseMs()), nowNanos);
+        return commands.send(new DriverService.Lock(owner, wantedLeaseMs), nowNanos);
     }
 
     /** Gives up the lock, or the place in its queue. */
@@ -128,7 +134,7 @@ final class MemberLock {
 
     /** Adds a commit to the commands that are held back. */
     PendingCommit commit(Proposal proposal, Afterwards afterwards, long nowNanos) {
-        DriverService.Commit commit = proposal.toCommit(owner, afterwards, leaseMs());
+        DriverService.Commit commit = proposal.toCommit(owner, afterwards, wantedLeaseMs);
         PendingCommit pending = new PendingCommit(commit, proposal.workNanos());
         Sent sent = commands.holdBack(commit, pending, nowNanos);
         renewedNanos = nowNanos;
@@ -145,8 +151,15 @@ final class MemberLock {
         placeCommand = command.number();
     }
 
-    private long leaseMs() {
-        return TimeUnit.NANOSECONDS.toMillis(leaseNanos);
+    /** Makes the next command ask for a long lease. Each of the migration's commits therefore has one. */
+    void beginMigration() {
+        wantedLeaseMs = LEASES_OF_MIGRATION * TimeUnit.NANOSECONDS.toMillis(leaseNanos);
+    }
+
+    /** Returns to the ordinary lease. Only a release replaces a long one that waits in the queue, too. */
+    void endMigration(long nowNanos) {
+        wantedLeaseMs = TimeUnit.NANOSECONDS.toMillis(leaseNanos);
+        release(nowNanos);
     }
 
     // Responses
@@ -164,7 +177,7 @@ final class MemberLock {
         confirmedCommand = sent.number();
         // The leader counts a lease from a later moment than the sending. Half of it is a margin for the clocks.
         certainUntilNanos = sent.sentNanos() + leaseNanos / 2;
-        retryNanos = nowNanos + holderNanos;
+        retryNanos = nowNanos + Math.min(holderNanos, leaseNanos); // the next holder may have a shorter lease
         if (state != State.HELD) {
             state = State.QUEUED; // until the applied lock shows more
         }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A connection's claim to the write lock across its transactions, for a migration tool. The member renews that lock by
  * itself and never passes it on, however slow the migration is. The migration's thread may use further connections.
  *
- * <p>A pause or a partition can still cost the member its lock, and another member may then run the same migration.
+ * <p>A very long pause or partition can still cost the member its lock, and another member may then run the same migration.
  * Once another member has written, this one therefore commits nothing until the tool has given up.
  */
 public final class MigrationLock {

@@ -219,6 +219,7 @@ public final class TransactionCore {
         released.release();
         if (released.equals(migration)) {
             migration = null;
+            lock.endMigration(nowNanos);
         }
     }
 
@@ -345,6 +346,7 @@ public final class TransactionCore {
         MigrationLock own = locking.migration;
         if (own != null && locking.isMigration() && (migration == null || own.equals(migration))) {
             migration = own;
+            lock.beginMigration();
             own.usedBy(locking, view.head());
         }
         run(locking);

@@ -137,9 +137,8 @@ final class ScriptedMember implements MemberView {
     }
 
     private Object decide(Sent sent) {
-        WriteLock.Request request = new WriteLock.Request(OWNER, LEASE_MS);
-        if (sent.command() instanceof DriverService.Lock) {
-            lock = lock.requestedBy(request, nowMs);
+        if (sent.command() instanceof DriverService.Lock wanted) {
+            lock = lock.requestedBy(new WriteLock.Request(OWNER, wanted.leaseMs()), nowMs);
             return new DriverService.Turn(lock.holder(), lock.expiresMs() - nowMs);
         }
         if (!(sent.command() instanceof DriverService.Commit commit)) {
@@ -154,7 +153,7 @@ final class ScriptedMember implements MemberView {
             lock = lock.without(OWNER, nowMs);
         }
         if (commit.afterwards() != DriverService.Afterwards.RELEASE) {
-            lock = lock.requestedBy(request, nowMs);
+            lock = lock.requestedBy(new WriteLock.Request(OWNER, commit.leaseMs()), nowMs);
         }
         return true;
     }

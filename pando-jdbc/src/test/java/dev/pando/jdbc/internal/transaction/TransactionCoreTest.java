@@ -224,13 +224,30 @@ final class TransactionCoreTest {
         member.pass(1);
         Transaction other = member.begin(caller("other", HOUR_MS));
 
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 70; i++) {
             member.pass(LEASE_MS);
             member.otherRequests();
         }
 
         assertThat(member.lock.holder()).isEqualTo(OWNER);
         assertThat(List.of(migration.state(), other.state())).containsExactly(State.RUNNING, State.QUEUED);
+    }
+
+    @Test
+    void migrationThatHasCommittedKeepsTheLockThroughALongPauseAndThenReleasesIt() {
+        MigrationLock lock = new MigrationLock();
+        Transaction migration = member.begin(new Transaction(lock), caller("tool", 0));
+        member.respond();
+        member.commit(migration);
+        member.respond();
+
+        member.pass(59 * LEASE_MS);
+        member.otherRequests();
+        assertThat(member.lock.holder()).isEqualTo(OWNER);
+
+        member.run(() -> member.core.release(lock));
+        member.respond();
+        assertThat(member.lock.holder()).isEqualTo(OTHER);
     }
 
     @Test

@@ -127,9 +127,10 @@ public interface Backend {
     /**
      * Called at the start of each JDBC call.
      *
-     * @param readsResult whether the call continues an earlier statement
+     * @param statement identifies the statement to which the call belongs, or else the called object
+     * @param readsResult whether the call continues an earlier run of that statement
      */
-    default void beginCall(boolean readsResult) {}
+    default void beginCall(Object statement, boolean readsResult) {}
 
     /** Called when a call is about to run statements. A timeout of 0 means none. */
     default void limitCall(int timeoutSeconds) {}
@@ -153,7 +154,7 @@ public interface Backend {
     }
 
     /** Called by any thread. A handler ignores it, because the driver's interrupt could hit another handler. */
-    default void cancel() {}
+    default void cancel(Object statement) {}
 
     /** Ends the running call and all later ones. Called by any thread. */
     default void abort() {}

@@ -50,6 +50,11 @@ abstract class JdbcProxy<T> implements InvocationHandler {
 
     void close() throws SQLException {}
 
+    /** Returns the statement whose cancellation ends a call of this object, or else this object. */
+    JdbcProxy<?> statement() {
+        return this;
+    }
+
     @Nullable Object callWhenClosed(Method method) throws SQLException {
         throw new SQLException("The " + type.getSimpleName() + " is closed.");
     }
@@ -83,7 +88,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             if (connections.backend.closedBy() != null) {
                 return callAfterEnd(self, method, arguments);
             }
-            connections.backend.beginCall(/* readsResult= */ type == ResultSet.class);
+            connections.backend.beginCall(statement(), /* readsResult= */ type == ResultSet.class);
             return dispatch(self, method, arguments);
         } catch (SQLException e) {
             throw connections.backend.translate(e);
@@ -117,7 +122,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             case "isClosed" -> connections.isEnded() || isClosed();
             case "isValid" -> connections.isAccessible() && !isClosed() && connections.backend.isValid();
             case "cancel" -> {
-                connections.backend.cancel();
+                connections.backend.cancel(this);
                 yield null;
             }
             case "close", "abort" -> {

@@ -34,6 +34,11 @@ class ResultProxy extends JdbcProxy<ResultSet> {
         ifIgnored = action;
     }
 
+    @Override
+    final JdbcProxy<?> statement() {
+        return statement == null ? this : statement;
+    }
+
     private ResultSet target() throws SQLException {
         if (end == null) {
             return cursor.rows();
