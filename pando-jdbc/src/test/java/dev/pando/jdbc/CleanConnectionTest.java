@@ -10,7 +10,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.pando.jdbc.internal.connection.Database;
 import java.io.File;
 import java.nio.file.Path;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -126,7 +128,7 @@ final class CleanConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void abortOrCancelStopsABatch(boolean aborts) throws Exception {
+    void abortOrCancelStopsABatchAndReportsWhatIsCommitted(boolean aborts) throws Exception {
         int size = 200_000;
         PreparedStatement insert = db.prepareStatement("INSERT INTO t VALUES (NULL)");
         for (int i = 0; i < size; i++) {
@@ -143,7 +145,11 @@ final class CleanConnectionTest {
             insert.cancel();
         }
 
-        failsWith(aborts ? "08003" : "57014", batch);
+        failsWith("HY000", batch);
+        int stored = Integer.parseInt(rows(other, "SELECT count(*) FROM t")) - 1;
+        assertThatThrownBy(batch::get).cause().isInstanceOfSatisfying(BatchUpdateException.class, e -> assertThat(
+                        e.getUpdateCounts())
+                .hasSize(stored));
         assertThat(db.isClosed()).isEqualTo(aborts);
     }
 
@@ -171,6 +177,32 @@ final class CleanConnectionTest {
         failsWith("23505", db::commit);
 
         assertThat(rows(db, "SELECT v FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void connectionOfAStoppedMemberRollsBackAndReportsThatAfterAFailedRestart() throws Exception {
+        db.setAutoCommit(false);
+        rows(db, "DELETE FROM t");
+        source.close();
+        failsWith("08001", () -> DriverManager.getConnection(source.getUrl() + "&listen=127.0.0.1:0&join=x&found"));
+
+        db.rollback();
+
+        failsWith("08006", () -> rows(db, "SELECT * FROM t"));
+    }
+
+    @Test
+    void repeatedCommitFailsLikeTheFirstUntilARollback() throws Exception {
+        db.setAutoCommit(false);
+        rows(db, "UPDATE t SET v = v + 1 RETURNING v");
+        elsewhere(() -> rows(other, "UPDATE t SET v = 7")).get();
+
+        failsWith("40001", db::commit);
+        failsWith("40001", db::commit);
+
+        db.rollback();
+        db.commit();
+        assertThat(rows(db, "SELECT v FROM t")).isEqualTo("7");
     }
 
     @Test

@@ -127,6 +127,16 @@ final class ConnectionSettingsTest {
     }
 
     @Test
+    void transactionReadsBesideUncommittedWritesOfItsThread() throws SQLException {
+        rows(db, "BEGIN", "INSERT INTO t VALUES (1)");
+
+        assertThat(rows(other, "BEGIN", "SELECT count(*) FROM t")).isEqualTo("0");
+
+        rows(other, "COMMIT");
+        assertThat(rows(db, "COMMIT", "SELECT count(*) FROM t")).isEqualTo("1");
+    }
+
+    @Test
     void transactionWaitsForOneThatAnotherThreadContinues() throws Exception {
         Future<String> second = Sql.untilItWaitsAfter(
                 () -> rows(db, "BEGIN", "INSERT INTO t VALUES (1)"),

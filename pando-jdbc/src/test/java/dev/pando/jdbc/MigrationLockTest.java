@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses a connection as Flyway does, beside others on its own member and on another one. */
 @Tag("slow")
@@ -85,6 +87,18 @@ final class MigrationLockTest {
         tool.close();
 
         assertThat(second.get()).isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE t SET v = 2", READ})
+    void openTransactionFailsItsCommitOnceTheLockIsLost(String statement) throws SQLException {
+        rows(tool, "BEGIN", statement);
+        ServiceClient service = SqlService.SERVICE.of(cluster.memberAt(1));
+        service.submit(new DriverService.Unlock(service.read(new DriverService.Holder())));
+        rows(remote, "PRAGMA busy_timeout = 60000", "UPDATE t SET v = 7");
+        service.await(new SqlService.Read(READ), "7"::equals);
+
+        failsWith("40001", () -> rows(tool, "COMMIT"));
     }
 
     @Test

@@ -195,6 +195,22 @@ final class PendingCommitsTest {
     }
 
     @Test
+    void rollbackAfterAnInterruptedStatementStillReportsALostCommit() throws Exception {
+        Connection next = connect("");
+        Future<String> pending = commitBefore(next, /* isRejected= */ true);
+        assertThat(rows(next, "UPDATE t SET v = v * 10", READ)).isEqualTo("20");
+        Thread.currentThread().interrupt();
+        failsWith("57014", () -> rows(next, "UPDATE t SET v = abs(v - 21 - 9223372036854775807)"));
+        assertThat(Thread.interrupted()).isTrue();
+
+        Future<String> ended = untilItWaits(() -> rows(next, "ROLLBACK"));
+        gate.open();
+
+        failsWith("08006", ended);
+        failsWithConflict(pending);
+    }
+
+    @Test
     void interruptedRollbackWaitsForThePendingCommitAndSucceeds() throws Exception {
         Connection next = connect("");
         Future<String> pending = commitBefore(next, /* isRejected= */ false);

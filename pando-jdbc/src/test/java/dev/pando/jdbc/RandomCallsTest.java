@@ -124,13 +124,16 @@ final class RandomCallsTest {
         return "auto-commit " + isOn;
     }
 
-    /** After a statement has rolled back, only Pando's driver begins the next transaction by itself. */
+    /** After a statement has rolled back, only Pando's driver begins the next transaction, and may demand a rollback. */
     private static String callAndResume(Connection db, SplittableRandom random) throws SQLException {
         try {
             return call(db, random);
         } catch (SQLException e) {
             if (e.getErrorCode() == Codes.SQLITE_CONSTRAINT && !db.getAutoCommit()) {
                 String unused = attempt(() -> rows(db, "BEGIN")); // fails if a transaction is open
+                if (attempt(() -> rows(db, "SELECT count(*) FROM p")).contains("call rollback()")) {
+                    db.rollback();
+                }
             }
             throw e;
         }

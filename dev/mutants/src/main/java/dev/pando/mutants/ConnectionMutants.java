@@ -60,7 +60,9 @@ final class ConnectionMutants {
                     "connection-gives-up-a-healthy-commit",
                     "A cancellation makes an outcome unknown without an outage.",
                     JDBC.edit(
-                            "internal/transaction/Deadlines", "hasGivenUp && health != Health.SERVING", "hasGivenUp")),
+                            "internal/transaction/Deadlines",
+                            "hasGivenUp && waitedNanos >= MIN_OUTAGE_NANOS",
+                            "hasGivenUp")),
             Mutant.of(
                     "connection-interrupt-ends-a-commit",
                     "An interrupt makes an outcome unknown.",
@@ -115,6 +117,32 @@ final class ConnectionMutants {
                     "connection-takes-the-turn-from-its-own-writes",
                     "A shared worker makes another thread's transaction fail.",
                     JDBC.edit("internal/transaction/Turns", " && holder.access() != Access.WRITTEN", "")),
+            Mutant.of(
+                    "connection-commits-a-failed-transaction",
+                    "A commit succeeds although the lost lock has failed its transaction.",
+                    JDBC.edit(
+                            "internal/connection/SqlTransaction",
+                            "if (life.state() == Transaction.State.ENDED) {",
+                            "if (life.isOver()) {")),
+            Mutant.of(
+                    "connection-cancels-another-statement",
+                    "A late cancellation stops a pool's next borrower.",
+                    JDBC.edit(
+                            "internal/connection/CallLimits",
+                            "if (statement.equals(running)) {\n            cancelled = statement;",
+                            "if (running != null) {\n            cancelled = running;")),
+            Mutant.of(
+                    "connection-commits-half-a-transaction",
+                    "The writes after a statement's rollback commit without the earlier ones.",
+                    JDBC.edit("internal/connection/DriverBackend", "losesWrites && isInTransaction", "false")),
+            Mutant.of(
+                    "connection-hides-a-partial-batch",
+                    "A caller repeats a batch whose first entries are committed.",
+                    JDBC.edit("internal/connection/DriverBackend", "commitsInCall == 0 ?", "true ?")),
+            Mutant.of(
+                    "migration-has-an-ordinary-lease",
+                    "Another instance runs the migration of a paused one again.",
+                    JDBC.edit("internal/transaction/TransactionCore", "lock.beginMigration();", "")),
             Mutant.of(
                     "migration-lock-is-not-renewed",
                     "Another instance runs a slow migration again.",

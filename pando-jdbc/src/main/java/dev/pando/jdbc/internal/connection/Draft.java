@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A transaction's steps on the local member's writing connection, where they never commit. Those are all steps from its
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * #beforeDrop}.
  */
 final class Draft implements Drafter {
+    private static final Logger log = LoggerFactory.getLogger(Draft.class);
+
     private final Database database;
     private final CallLimits limits;
     private final Recording.State start;
@@ -263,9 +267,15 @@ final class Draft implements Drafter {
         Objects.requireNonNull(recording).suspend();
     }
 
+    /** Never fails, because a pool does not reset a connection whose rollback has thrown. */
     void discard() {
-        if (store != null && !store.writer.isClosed()) {
+        if (store == null || store.writer.isClosed()) {
+            return;
+        }
+        try {
             store.writer.discard(this);
+        } catch (RuntimeException e) {
+            log.debug("The draft's database is broken, so the member will replace it.", e);
         }
     }
 }

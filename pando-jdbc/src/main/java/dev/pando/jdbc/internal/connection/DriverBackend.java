@@ -64,6 +64,9 @@ final class DriverBackend implements Backend {
     /** That number before the latest statement, which may not be part of the transaction. */
     private int statementsBefore;
 
+    /** The number of writes that the running call has committed, as a batch or a script can. */
+    private int commitsInCall;
+
     /** Null unless {@link Database#KEEP_LOCK} is set. */
     private @Nullable MigrationLock migration;
 
@@ -271,6 +274,9 @@ final class DriverBackend implements Backend {
             }
             throw e;
         }
+        if (!isInTransaction) {
+            commitsInCall++;
+        }
         changedRows = written.changedRows();
         lastRowId = written.lastRowId();
         return written.result();
@@ -281,7 +287,7 @@ final class DriverBackend implements Backend {
         boolean losesWrites = transaction != null && transaction.hasSucceededInWriting();
         rollBack.run();
         if (losesWrites && isInTransaction) {
-            openTransaction().fail(translate(error));
+            openTransaction().fail(Errors.translate(error, limits));
         }
     }
 
@@ -350,8 +356,16 @@ final class DriverBackend implements Backend {
 
     @Override
     public void commit() throws SQLException {
-        if (transaction != null) {
+        if (transaction == null) {
+            return;
+        }
+        try {
             transaction.commit();
+        } catch (SQLException e) {
+            throw Errors.failedCommit(e);
+        }
+        if (transaction.hasSucceededInWriting()) {
+            commitsInCall++;
         }
     }
 
@@ -397,6 +411,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public void beginCall(Object statement, boolean readsResult) {
+        commitsInCall = 0;
         limits.beginCall(statement, readsResult);
         if (transaction != null) {
             transaction.touch();
@@ -465,6 +480,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public SQLException translate(SQLException error) {
-        return Errors.translate(error, limits);
+        SQLException translated = Errors.translate(error, limits);
+        return commitsInCall == 0 ? translated : Errors.afterCommits(translated, commitsInCall);
     }
 }

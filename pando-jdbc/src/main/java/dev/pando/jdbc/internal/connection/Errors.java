@@ -36,6 +36,8 @@ final class Errors {
     private static final String CONFLICT = "40001";
     private static final String STOPPED = "57014";
     private static final String UNAVAILABLE = "08006";
+    private static final String UNKNOWN = "08007";
+    private static final String PARTLY_DONE = "HY000";
     private static final String NOT_ALLOWED = "42000";
 
     private Errors() {}
@@ -78,6 +80,18 @@ final class Errors {
         };
     }
 
+    /** An error must not claim that its call has changed nothing, if the call has committed earlier statements. */
+    static SQLException afterCommits(SQLException error, int commits) {
+        boolean invitesRetry = isConflict(error) || (isStopOrOutage(error) && !UNKNOWN.equals(error.getSQLState()));
+        if (!invitesRetry) {
+            return error;
+        }
+        int[] counts = error instanceof BatchUpdateException batch ? batch.getUpdateCounts() : new int[0];
+        String message = "The call has made its first " + commits + " commits, so do not repeat all of it. The next"
+                + " statement has failed. " + error.getMessage();
+        return new BatchUpdateException(message, PARTLY_DONE, error.getErrorCode(), counts, error);
+    }
+
     /** Returns the error for a wait that has ended a transaction. If that is in doubt, its connection is closed. */
     static SQLException ofWait(Transaction transaction, Failure failure, CallLimits limits, LocalView view) {
         SQLException error = of(failure, transaction.cause(), limits, view);
@@ -85,7 +99,7 @@ final class Errors {
             return error;
         }
         SQLException unknown = new SQLNonTransientConnectionException(
-                "The transaction may or may not be committed. " + error.getMessage(), "08007", transaction.cause());
+                "The transaction may or may not be committed. " + error.getMessage(), UNKNOWN, transaction.cause());
         limits.closeFor(unknown);
         return unknown;
     }
@@ -112,6 +126,7 @@ final class Errors {
                 yield error;
             }
             case OUTAGE -> unavailable("The cluster has not responded.", view.readiness(), /* cause= */ null);
+            case STOPPED -> new SQLNonTransientConnectionException("The member has stopped.", UNAVAILABLE);
             case COMMAND_FAILED -> ofMember(Objects.requireNonNull(cause), view.readiness());
             case LOST_COMMIT ->
                 conflict("The transaction has seen another one's commit, which has failed since. Do not act on its"
@@ -197,6 +212,17 @@ final class Errors {
     /** Returns the error of a call that has changed nothing, because its connection is being closed. */
     static SQLException closed(SQLException cause) {
         return new SQLNonTransientConnectionException(cause.getMessage(), "08003", cause);
+    }
+
+    /** SQLite keeps a transaction after some failed commits, so the message says that this one is gone. */
+    static SQLException failedCommit(SQLException error) {
+        String message = "The commit has failed, and the whole transaction is rolled back. " + error.getMessage();
+        return switch (String.valueOf(error.getSQLState())) {
+            case CONFLICT -> new SQLTransactionRollbackException(message, CONFLICT, error.getErrorCode(), error);
+            case STOPPED -> new SQLException(message, STOPPED, error.getErrorCode(), error);
+            case NOT_ALLOWED -> notAllowed(message, error);
+            default -> error;
+        };
     }
 
     /** A pool resets a connection only if its rollback succeeds, so a failed rollback must make it discard that one. */

@@ -202,9 +202,7 @@ final class SqlTransaction implements Draft.Owner {
     /** Returns an empty value if the step is to run on the transaction's snapshot. */
     private <T> Optional<Outcome<T>> readDraftIfNeeded(Step<T> step, boolean locks) throws SQLException {
         requireUsable();
-        boolean needsLock =
-                life.access() == Access.NONE ? locks || life.isMigration() : life.access() != Access.SNAPSHOT;
-        if (!needsLock) {
+        if (!needsLock(locks)) {
             return Optional.empty();
         }
         while (true) {
@@ -218,6 +216,14 @@ final class SqlTransaction implements Draft.Owner {
                 return outcome;
             }
         }
+    }
+
+    /** As on SQLite, a transaction can read beside the uncommitted writes of another one on its thread. */
+    private boolean needsLock(boolean locks) {
+        if (life.access() != Access.NONE) {
+            return life.access() != Access.SNAPSHOT;
+        }
+        return life.isMigration() || (locks && !runner.isLockedByOwnThread());
     }
 
     private <T> Optional<Outcome<T>> readUnderLock(Step<T> step) throws SQLException {
@@ -392,7 +398,7 @@ final class SqlTransaction implements Draft.Owner {
         if (failure != null) {
             throw failure;
         }
-        if (life.isOver()) {
+        if (life.state() == Transaction.State.ENDED) { // a write in auto-commit mode has committed by itself
             return;
         }
         if (life.access() == Access.WRITTEN) {
@@ -455,7 +461,9 @@ final class SqlTransaction implements Draft.Owner {
                 throw Errors.outdatedReads();
             }
         }
-        finish();
+        if (life.hasAskedForTurn()) {
+            runner.finish(life, limits);
+        }
     }
 
     private boolean needsProof() {
@@ -470,15 +478,16 @@ final class SqlTransaction implements Draft.Owner {
      */
     void rollBack() throws SQLException {
         releaseData();
-        if (failure == null) {
-            finish();
+        if (!life.hasAskedForTurn() || isKnownToBeVoid()) {
+            return;
         }
+        runner.abort(life);
+        runner.finish(life.remainder(), limits);
     }
 
-    private void finish() throws SQLException {
-        if (life.hasAskedForTurn() && !life.isOver()) {
-            runner.finish(life, limits);
-        }
+    /** Returns whether an error has told the application already to discard the transaction's results. */
+    private boolean isKnownToBeVoid() {
+        return failure != null && (Errors.isConflict(failure) || Errors.isOfConnection(failure));
     }
 
     /** Rolls back whatever is not committed, and ends the turn. It never waits, and open results stay readable. */

@@ -120,12 +120,16 @@ final class TransactionRunner {
         return call(() -> core.isWithinLease(transaction));
     }
 
+    boolean isLockedByOwnThread() {
+        return call(() -> core.isLockedBy(Thread.currentThread()));
+    }
+
     void release(MigrationLock lock) {
         run(() -> core.release(lock));
     }
 
     void releaseLock() {
-        run(core::releaseLock);
+        run(core::stop);
     }
 
     /** Called after the member has applied a batch, which may have changed the lock. */

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,8 @@ public final class EmbeddedMember {
 
     private volatile @Nullable Running running;
 
-    /** The store that the member has opened last; null before the first. */
-    private volatile @Nullable DriverStore store;
+    /** The store that the latest run has opened last. Each run has its own, which its connections keep. */
+    private volatile AtomicReference<@Nullable DriverStore> store = new AtomicReference<>();
 
     /** Whether a connection must not start the member, because it would lack the application's options. Guarded. */
     private boolean isOwned;
@@ -79,7 +80,7 @@ public final class EmbeddedMember {
                 current.database.onLockChange();
             }
         });
-        store = opened;
+        store.set(opened);
     }
 
     /** Opens a connection. The JVM's shutdown cannot stop the member between its start and that connection. */
@@ -162,7 +163,9 @@ public final class EmbeddedMember {
                             + " add the option import.");
         }
         stop();
-        store = null;
+        AtomicReference<@Nullable DriverStore> ofRun = new AtomicReference<>();
+        Supplier<DriverStore> stores = () -> requireStore(ofRun.get());
+        store = ofRun;
         Map<String, String> values = new HashMap<>(framework == null ? Map.of() : framework);
         values.putAll(url.member());
         MemberOptions options = new MemberOptions(values);
@@ -172,8 +175,8 @@ public final class EmbeddedMember {
         Member member = isExiting() ? start.get() : ShutdownInterrupt.during(start);
         try {
             member.awaitReady(raft.joinTimeout());
-            EarlierRuns.unlock(member, this::latestStore);
-            Database database = new Database(member, this::latestStore, url.database(), raft.maxEntryBytes(), lease);
+            EarlierRuns.unlock(member, stores);
+            Database database = new Database(member, stores, url.database(), raft.maxEntryBytes(), lease);
             Thread hook = new Thread(() -> stopAfterPool(database), "pando-jdbc-shutdown");
             if (framework == null) {
                 addHook(hook);
@@ -197,8 +200,7 @@ public final class EmbeddedMember {
                 : DriverService.SERVICE.transactional(database(url)).register(options);
     }
 
-    private DriverStore latestStore() {
-        DriverStore latest = store;
+    private static DriverStore requireStore(@Nullable DriverStore latest) {
         if (latest == null) {
             throw new IllegalArgumentException(
                     "The member's service jdbc does not use this URL's database. Pass the same"

@@ -128,7 +128,9 @@ public final class SharedWriter {
                 base = chain.tip();
                 chain.commits().forEach(pending -> repeat(pending.commit()));
             }
-            return loan.run(database, chain, hasDraft);
+            T result = loan.run(database, chain, hasDraft);
+            database.requireUnedited(); // the draft may have waited for another program's transaction
+            return result;
         } catch (SQLException | RuntimeException | Error e) {
             drafter = null;
             clear();

@@ -11,18 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Decides when one wait fails. Like SQLite, the driver applies {@code busy_timeout} and interrupts to a wait for other
  * writers. Neither ends a round trip to a healthy cluster. Immutable.
  *
- * @param lockEndNanos when a wait for other writers ends
- * @param handoverEndNanos when such a wait ends at the earliest, if it may need only a round trip
- * @param outageEndNanos when a call that has changed nothing ends, if the member cannot serve
- * @param unknownEndNanos when a wait for the outcome of a commit ends, if the member cannot serve
+ * @param busyNanos how long the caller waits for other writers, unless it has a query timeout
+ * @param replayNanos how long the members may need to repeat the statements of the awaited commits
  */
-public record Deadlines(
-        long lockEndNanos,
-        long handoverEndNanos,
-        long queryEndNanos,
-        long networkEndNanos,
-        long outageEndNanos,
-        long unknownEndNanos) {
+public record Deadlines(Caller caller, long startNanos, long busyNanos, long replayNanos) {
     /** An idle member that keeps the lock is no busy writer, and neither is a pending commit. */
     private static final long MIN_HANDOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Outlasts an election. */
@@ -42,88 +34,97 @@ public record Deadlines(
         GRANT,
         /** A read barrier. */
         BARRIER,
-        /** The leader's decision on a commit that was sent. */
+        /** The leader's confirmation of what a transaction without changes has seen. */
+        CONFIRMATION,
+        /** The leader's decision on the caller's own changes. */
         OUTCOME
     }
 
-    /** Returns the deadlines of a wait that begins now. A query timeout replaces {@code busy_timeout}. */
+    /** Returns the deadlines of a wait that begins now. */
     public static Deadlines of(Caller caller, long nowNanos) {
-        long networkEndNanos = nowNanos + caller.networkNanos();
-        long lockEndNanos = caller.queryEndNanos() < NEVER ? caller.queryEndNanos() : nowNanos + caller.busyNanos();
-        return new Deadlines(
-                Math.min(lockEndNanos, networkEndNanos),
-                Math.min(nowNanos + MIN_HANDOVER_NANOS, networkEndNanos),
-                caller.queryEndNanos(),
-                networkEndNanos,
-                nowNanos + Math.max(caller.busyNanos(), MIN_OUTAGE_NANOS),
-                nowNanos + Math.max(caller.busyNanos(), MIN_UNKNOWN_NANOS));
+        return new Deadlines(caller, nowNanos, caller.busyNanos(), 0);
     }
 
     Deadlines withoutBusyTimeout() {
-        long endNanos = Math.min(queryEndNanos, networkEndNanos);
-        return new Deadlines(
-                endNanos, handoverEndNanos, queryEndNanos, networkEndNanos, outageEndNanos, unknownEndNanos);
+        return new Deadlines(caller, startNanos, NEVER, replayNanos);
     }
 
-    /** Allows for the time in which the members repeat the statements of the awaited commits. */
-    Deadlines afterReplay(long replayNanos) {
-        return new Deadlines(
-                lockEndNanos,
-                handoverEndNanos,
-                queryEndNanos,
-                networkEndNanos,
-                outageEndNanos,
-                unknownEndNanos + replayNanos);
+    Deadlines afterReplay(long nanos) {
+        return new Deadlines(caller, startNanos, busyNanos, nanos);
+    }
+
+    private long networkEndNanos() {
+        return startNanos + caller.networkNanos();
+    }
+
+    /** A query timeout replaces {@code busy_timeout}. */
+    private long lockEndNanos() {
+        long endNanos = caller.queryEndNanos() < NEVER ? caller.queryEndNanos() : startNanos + busyNanos;
+        return Math.min(endNanos, networkEndNanos());
+    }
+
+    /** Returns when a call that has changed nothing ends, if the member cannot serve. */
+    private long outageEndNanos() {
+        return startNanos + Math.max(caller.busyNanos(), MIN_OUTAGE_NANOS);
     }
 
     /** Returns why the wait must end now, or null if it continues. */
     public @Nullable Failure check(Wait wait, Stop stop, Health health, long nowNanos) {
-        if (wait == Wait.OUTCOME) {
-            return checkOutcome(stop, health, nowNanos);
-        }
-        if (stop == Stop.CANCELLED) {
+        if (stop == Stop.CANCELLED && wait != Wait.OUTCOME) {
             return Failure.CANCELLED;
         }
-        boolean isBehindWriter = wait == Wait.TURN || wait == Wait.WRITER;
-        if (stop == Stop.INTERRUPTED && (isBehindWriter || health != Health.SERVING)) {
+        return switch (wait) {
+            case TURN -> checkWriters(lockEndNanos(), stop, nowNanos);
+            case WRITER -> {
+                long handoverEndNanos = Math.min(startNanos + MIN_HANDOVER_NANOS, networkEndNanos());
+                yield checkWriters(Math.max(lockEndNanos(), handoverEndNanos), stop, nowNanos);
+            }
+            case GRANT, BARRIER -> checkRoundTrip(wait, stop, health, nowNanos);
+            case CONFIRMATION, OUTCOME -> checkDecision(stop, health, nowNanos);
+        };
+    }
+
+    private static @Nullable Failure checkWriters(long endNanos, Stop stop, long nowNanos) {
+        if (stop == Stop.INTERRUPTED) {
             return Failure.INTERRUPTED;
         }
-        if (isBehindWriter) {
-            long endNanos = wait == Wait.TURN ? lockEndNanos : Math.max(lockEndNanos, handoverEndNanos);
-            return nowNanos >= endNanos ? Failure.BUSY : null;
-        }
-        if (wait == Wait.GRANT && health != Health.UNAVAILABLE) {
-            long roundTripEndNanos = Math.min(outageEndNanos, Math.min(queryEndNanos, networkEndNanos));
-            return nowNanos >= Math.max(lockEndNanos, roundTripEndNanos) ? Failure.BUSY : null;
-        }
-        return checkCluster(health, nowNanos);
+        return nowNanos >= endNanos ? Failure.BUSY : null;
     }
 
-    private @Nullable Failure checkCluster(Health health, long nowNanos) {
-        if (nowNanos >= networkEndNanos) {
+    private @Nullable Failure checkRoundTrip(Wait wait, Stop stop, Health health, long nowNanos) {
+        if (stop == Stop.INTERRUPTED && health != Health.SERVING) {
+            return Failure.INTERRUPTED;
+        }
+        if (wait == Wait.GRANT && health != Health.UNAVAILABLE) { // other writers' work delays the response
+            long endNanos = Math.min(outageEndNanos(), Math.min(caller.queryEndNanos(), networkEndNanos()));
+            return nowNanos >= Math.max(lockEndNanos(), endNanos) ? Failure.BUSY : null;
+        }
+        if (nowNanos >= networkEndNanos()) {
             return Failure.NETWORK_TIMEOUT;
         }
-        if (nowNanos >= queryEndNanos) {
+        if (nowNanos >= caller.queryEndNanos()) {
             return Failure.QUERY_TIMEOUT;
         }
-        return nowNanos >= outageEndNanos && health != Health.SERVING ? Failure.OUTAGE : null;
+        return nowNanos >= outageEndNanos() && health != Health.SERVING ? Failure.OUTAGE : null;
     }
 
-    /** A member that serves soon knows the outcome, so the caller waits for it even after a cancellation. */
-    private @Nullable Failure checkOutcome(Stop stop, Health health, long nowNanos) {
-        if (nowNanos >= networkEndNanos) {
+    /** A healthy cluster soon decides a commit, so even a caller that has given up waits for that. */
+    private @Nullable Failure checkDecision(Stop stop, Health health, long nowNanos) {
+        if (nowNanos >= networkEndNanos()) {
             return Failure.NETWORK_TIMEOUT;
         }
-        boolean hasGivenUp = stop == Stop.CANCELLED || nowNanos >= Math.min(queryEndNanos, unknownEndNanos);
-        return hasGivenUp && health != Health.SERVING ? Failure.OUTAGE : null;
+        long waitedNanos = nowNanos - startNanos - replayNanos;
+        boolean hasGivenUp = stop == Stop.CANCELLED || nowNanos >= caller.queryEndNanos();
+        if (health == Health.SERVING) {
+            return hasGivenUp && waitedNanos >= MIN_OUTAGE_NANOS ? Failure.OUTAGE : null;
+        }
+        return hasGivenUp || waitedNanos >= Math.max(caller.busyNanos(), MIN_UNKNOWN_NANOS) ? Failure.OUTAGE : null;
     }
 
     /** Returns how long a wait may sleep before its next {@link #check}. */
     public long nanosUntilCheck(Stop stop, long nowNanos) {
-        long nanos = stop == Stop.NONE ? NEVER : POLL_NANOS;
-        for (long endNanos : new long[] {lockEndNanos, queryEndNanos, networkEndNanos, outageEndNanos}) {
-            nanos = Math.min(nanos, endNanos > nowNanos ? endNanos - nowNanos : POLL_NANOS);
-        }
-        return nanos;
+        long firstEndNanos = Math.min(lockEndNanos(), outageEndNanos());
+        boolean polls = stop != Stop.NONE || nowNanos >= firstEndNanos;
+        return polls ? POLL_NANOS : firstEndNanos - nowNanos;
     }
 }

@@ -12,6 +12,8 @@ public enum Failure {
     NETWORK_TIMEOUT,
     /** The cluster has not responded, and the member cannot serve. */
     OUTAGE,
+    /** The member is being stopped. */
+    STOPPED,
     /** The member or the leader has failed a command. */
     COMMAND_FAILED,
     /** The transaction has seen a pending commit that the leader has not accepted. */

@@ -179,6 +179,13 @@ public final class Transaction {
         matched = durable;
     }
 
+    /** Returns a transaction that only waits for the pending commits which this failed one has seen. */
+    public Transaction remainder() {
+        Transaction remainder = new Transaction(/* migration= */ null);
+        remainder.seen = seen;
+        return remainder;
+    }
+
     /** Returns the commits that must be accepted before the transaction ends without a commit, or null. */
     @Nullable Chain seen() {
         return seen;

@@ -79,10 +79,18 @@ public final class TransactionCore {
         return transaction.equals(turns.current()) && lock.isWithinLease(nowNanos);
     }
 
+    /** Returns whether a thread would have to wait for uncommitted writes that it has made itself. */
+    public boolean isLockedBy(Object thread) {
+        return turns.hasWritesOf(thread, nowNanos);
+    }
+
     // Events of a transaction
 
-    /** Starts a statement that needs the lock. The transaction runs or waits afterwards. */
+    /** Starts a statement that needs the lock. The transaction runs or waits afterwards, unless it has failed. */
     public void lock(Transaction transaction, Need need, Caller caller) {
+        if (transaction.isOver()) {
+            return;
+        }
         transaction.calledBy(caller);
         touch(transaction);
         boolean hasTurn = transaction.state() == State.RUNNING;
@@ -188,7 +196,7 @@ public final class TransactionCore {
         }
         Wait wait = waitOf(transaction);
         Health health = view.health();
-        if (wait != Wait.OUTCOME && health == Health.UNAVAILABLE) {
+        if (wait != Wait.OUTCOME && wait != Wait.CONFIRMATION && health == Health.UNAVAILABLE) {
             if (commands.unansweredNanos(nowNanos) >= UNANSWERED_NANOS) {
                 wait = Wait.GRANT; // the writers ahead wait for the cluster too
             } else if (lock.isWantedByOthers()) {
@@ -206,7 +214,8 @@ public final class TransactionCore {
 
     private Wait waitOf(Transaction waiting) {
         return switch (waiting.state()) {
-            case COMMITTING, CONFIRMING -> Wait.OUTCOME;
+            case COMMITTING -> Objects.requireNonNull(waiting.awaited).hasChanges() ? Wait.OUTCOME : Wait.CONFIRMATION;
+            case CONFIRMING -> Wait.CONFIRMATION;
             case LOCKING -> lock.state() == MemberLock.State.QUEUED ? Wait.WRITER : Wait.GRANT;
             case BLOCKED -> Wait.WRITER;
             default -> Wait.TURN;
@@ -223,8 +232,9 @@ public final class TransactionCore {
         }
     }
 
-    /** Gives up the lock before the member stops, so that other members need not wait for its lease. */
-    public void releaseLock() {
+    /** Gives up the lock before the member stops, so that neither other members nor its own waiters wait for a lease. */
+    public void stop() {
+        failTurns(Failure.STOPPED);
         commands.flush();
         lock.release(nowNanos);
     }
@@ -399,13 +409,17 @@ public final class TransactionCore {
             return;
         }
         migration.check(view.head(), pending);
-        if (migration.state() != MigrationLock.State.LOST) {
-            return;
+        if (migration.state() == MigrationLock.State.LOST) {
+            failTurns(Failure.LOST_MIGRATION_LOCK);
         }
-        turns.waiters().forEach(waiter -> fail(waiter, Failure.LOST_MIGRATION_LOCK, /* cause= */ null));
+    }
+
+    /** Fails the transactions that have the turn or wait for it. One that is running learns that at its next step. */
+    private void failTurns(Failure failure) {
+        turns.waiters().forEach(waiter -> fail(waiter, failure, /* cause= */ null));
         Transaction holder = turns.current();
         if (holder != null) {
-            fail(holder, Failure.LOST_MIGRATION_LOCK, /* cause= */ null);
+            fail(holder, failure, /* cause= */ null);
         }
     }
 

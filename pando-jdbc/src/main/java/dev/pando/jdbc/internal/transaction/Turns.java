@@ -73,6 +73,15 @@ final class Turns {
                 && current.thread().equals(waiter.thread());
     }
 
+    /** Returns whether a thread would have to wait for uncommitted writes that it has made itself. */
+    boolean hasWritesOf(Object thread, long nowNanos) {
+        Transaction holder = current;
+        if (holder == null || holder.state() != State.RUNNING || holder.access() != Access.WRITTEN) {
+            return false;
+        }
+        return holder.thread().equals(thread) && (nowNanos < stallNanos() || holder.isMigration());
+    }
+
     /** Returns when the holder will have stalled, unless it makes a further call. */
     long stallNanos() {
         return current != null && current.state() == State.RUNNING ? current.usedNanos + leaseNanos : NEVER;

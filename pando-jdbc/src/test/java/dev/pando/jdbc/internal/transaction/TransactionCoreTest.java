@@ -122,7 +122,7 @@ final class TransactionCoreTest {
     void commitOnAMemberThatServesWaitsForItsOutcome(Stop stop) {
         Transaction committing = member.writer("a");
         member.commit(committing);
-        member.pass(60_000);
+        member.pass(stop == Stop.CANCELLED ? 4_999 : 60_000);
 
         member.check(committing, stop);
         member.respond();
@@ -141,6 +141,29 @@ final class TransactionCoreTest {
         member.check(committing, stop);
 
         assertThat(committing.state()).isEqualTo(expected);
+    }
+
+    @Test
+    void cancelledCommitGivesUpOnALeaderThatDoesNotRespond() {
+        Transaction committing = member.writer("a");
+        member.commit(committing);
+        member.pass(5_000);
+
+        member.check(committing, Stop.CANCELLED);
+
+        assertThat(committing.state()).isEqualTo(State.IN_DOUBT);
+    }
+
+    @Test
+    void stopFailsTheHolderAndTheWaiters() {
+        Transaction holder = member.writer("a");
+        Transaction waiter = member.begin(caller("b", HOUR_MS));
+
+        member.run(member.core::stop);
+        member.begin(holder, caller("a", 0));
+
+        assertThat(List.of(holder.failure(), waiter.failure())).containsOnly(Failure.STOPPED);
+        assertThat(member.commandsInFlight()).containsExactly(DriverService.Unlock.class);
     }
 
     @Test

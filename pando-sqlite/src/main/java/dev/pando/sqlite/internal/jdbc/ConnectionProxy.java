@@ -30,6 +30,9 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     private int isolation = Connection.TRANSACTION_SERIALIZABLE;
     private int savepointCount;
 
+    /** The error of a commit that has ended its transaction, until the application does something else; otherwise null. */
+    @Nullable SQLException failedCommit;
+
     private record NamedSavepoint(int getSavepointId, String getSavepointName) implements Savepoint {}
 
     ConnectionProxy(Connections connections, boolean survivesClose) {
@@ -67,7 +70,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     private void change(String method, Object[] arguments) throws SQLException {
         switch (method) {
             case "setAutoCommit" -> setAutoCommit((Boolean) arguments[0]);
-            case "commit" -> endTransaction(/* commits= */ true);
+            case "commit" -> commit();
             case "rollback" -> rollBack(arguments);
             case "releaseSavepoint" -> transaction.release(nameOf(arguments[0]));
             case "setTransactionIsolation" -> isolation = (Integer) arguments[0];
@@ -98,6 +101,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         if (isOn == isAutoCommit) {
             return;
         }
+        failedCommit = null;
         if (isOn && connections.turns != null && transaction.isOpen()) {
             // A pool takes a failed call to have changed nothing, and would lend out a connection in the wrong mode.
             commitOrBeginNext();
@@ -130,6 +134,14 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         connections.backend.setNetworkTimeoutMs(timeoutMs);
     }
 
+    /** SQLite keeps a transaction whose commit was busy, so applications retry that call. It must not succeed then. */
+    private void commit() throws SQLException {
+        if (failedCommit != null) {
+            throw failedCommit;
+        }
+        endTransaction(/* commits= */ true);
+    }
+
     /** Ends the transaction, and begins the next one even if that fails. */
     private void endTransaction(boolean commits) throws SQLException {
         requireManualCommit();
@@ -138,8 +150,14 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             if (commits) {
                 transaction.commit();
             } else {
+                failedCommit = null;
                 transaction.rollBack();
             }
+        } catch (SQLException e) {
+            if (commits && wasOpen && !transaction.isOpen() && connections.turns != null) {
+                failedCommit = e;
+            }
+            throw e;
         } finally {
             if (wasOpen && !transaction.isOpen()) {
                 transaction.begin();

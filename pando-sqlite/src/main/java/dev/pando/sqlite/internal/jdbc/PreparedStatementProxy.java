@@ -9,8 +9,10 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteException;
 
 /** A {@link PreparedStatement}. The driver's own setters convert each parameter, once. */
 final class PreparedStatementProxy extends StatementProxy {
@@ -74,7 +76,7 @@ final class PreparedStatementProxy extends StatementProxy {
         long[] counts = new long[batch.size()];
         try {
             for (int i = 0; i < counts.length; i++) {
-                run(statement, batch.get(i));
+                runEntry(i, counts);
                 boolean hadRow = skipRows();
                 if (hadRow) {
                     throw new BatchUpdateException("batch entry " + i + ": query returns results", toInts(counts));
@@ -84,6 +86,19 @@ final class PreparedStatementProxy extends StatementProxy {
             return counts;
         } finally {
             clearBatch();
+        }
+    }
+
+    /** As in sqlite-jdbc, an error of SQLite is thrown as it is. One of Pando's driver says which entries have run. */
+    private void runEntry(int index, long[] counts) throws SQLException {
+        try {
+            run(statement, batch.get(index));
+        } catch (SQLException e) {
+            if (e instanceof SQLiteException || connections.turns == null) {
+                throw e;
+            }
+            String message = "batch entry " + index + ": " + e.getMessage();
+            throw new BatchUpdateException(message, e.getSQLState(), toInts(Arrays.copyOf(counts, index)), e);
         }
     }
 

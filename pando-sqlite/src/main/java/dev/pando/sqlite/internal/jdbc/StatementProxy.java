@@ -104,6 +104,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
     final long run(Compiled statement, List<@Nullable Object> values) throws SQLException {
         backend.checkLimits();
         clearResult();
+        connection.failedCommit = null;
         backend.beforeStatement(statement.parsed);
         long maxRows = options.getLargeMaxRows();
         if (statement.parsed.kind() == ParsedSql.Kind.SELECT) {

@@ -206,6 +206,11 @@ public final class RecordedDatabase implements AutoCloseable {
         }
     }
 
+    /** Throws if another program has changed the database. */
+    public void requireUnedited() {
+        link.links.requireUnedited();
+    }
+
     public void rollBack() {
         link.links.requireIntact();
         batch.rollBack();
