@@ -365,7 +365,7 @@ final class SqlTransaction implements Draft.Owner {
 
     /** Throws only for a violated constraint, which the application may still correct. Any other failure fails the commit. */
     void checkDeferred() throws SQLException {
-        if (life.access() != Access.WRITTEN || failure != null) {
+        if (life.access() != Access.WRITTEN || failure != null || !start.hasForeignKeys()) {
             return;
         }
         Outcome<Boolean> outcome;
