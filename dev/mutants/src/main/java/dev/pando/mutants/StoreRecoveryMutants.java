@@ -44,7 +44,7 @@ final class StoreRecoveryMutants {
             Mutant.of(
                     "edit-is-kept-over-a-stop",
                     "A file that was edited just before a stop is used again.",
-                    SQLITE.edit("internal/connection/EditGuard", "compare(); // the member", "// the member")),
+                    SQLITE.edit("internal/connection/EditGuard", "compare(Scope.ALL); // the member", "// the member")),
             Mutant.of(
                     "edit-is-served",
                     "A query or a checkpoint sees an edit.",
@@ -57,6 +57,46 @@ final class StoreRecoveryMutants {
                     "edit-is-permitted",
                     "The live file stays writable.",
                     SQLITE.edit("internal/connection/EditGuard", "setWritable(false);", "")),
+            Mutant.of(
+                    "edit-of-bytes-is-missed",
+                    "A write that bypasses SQLite goes unnoticed.",
+                    SQLITE.edit("internal/connection/EditGuard", "stamp.isChanged()", "stamp.isReplaced()")),
+            Mutant.of(
+                    "edit-of-the-log-is-missed",
+                    "An overwritten write-ahead log goes unnoticed.",
+                    SQLITE.edit("internal/connection/EditGuard", " || index.hasForeignLog()", "")),
+            Mutant.of(
+                    "edit-shortens-the-log",
+                    "A log that lacks its last commit goes unnoticed.",
+                    SQLITE.edit("internal/connection/EditGuard", " || index.hasShortLog()", "")),
+            Mutant.of(
+                    "edit-replaces-the-log",
+                    "A replaced write-ahead log goes unnoticed.",
+                    SQLITE.edit("internal/connection/EditGuard", "logStamp.isReplaced() || ", "")),
+            Mutant.of(
+                    "edit-replaces-the-index",
+                    "A replaced WAL index goes unnoticed.",
+                    SQLITE.edit("internal/connection/EditGuard", "indexStamp.isReplaced() || ", "")),
+            Mutant.of(
+                    "edit-is-hidden-by-a-move",
+                    "The store's own write to the file hides an earlier edit.",
+                    SQLITE.edit("internal/connection/EditGuard", "compare(Scope.CONTENT);", "")),
+            Mutant.of(
+                    "edit-is-seen-in-own-move",
+                    "The store's own write to the file counts as an edit.",
+                    SQLITE.edit("internal/connection/EditGuard", "examine(this::renewStamp);", "")),
+            Mutant.of(
+                    "edit-enters-a-batch",
+                    "A batch's results follow from overwritten bytes.",
+                    SQLITE.edit("internal/onstore/SqliteStore", "database.writer.link.links.requireOwnContent();", "")),
+            Mutant.of(
+                    "edit-enters-a-draft",
+                    "A JDBC transaction is submitted with overwritten bytes.",
+                    SQLITE.edit("internal/transactional/Recording", "engine.link.links.requireOwnContent();", "")),
+            Mutant.of(
+                    "edit-enters-an-effect",
+                    "The leader proposes changes that follow from overwritten bytes.",
+                    SQLITE.edit("internal/transactional/RecordedDatabase", "link.links.requireOwnContent();", "")),
             Mutant.of(
                     "full-leader-accepts-writes",
                     "A leader halts on a write that it could have rejected.",

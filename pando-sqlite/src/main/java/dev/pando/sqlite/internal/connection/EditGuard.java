@@ -1,10 +1,9 @@
 package dev.pando.sqlite.internal.connection;
 
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -18,36 +17,56 @@ import java.util.function.Supplier;
  * superuser ignores permissions, so this class also counts the store's own commits, and compares that number with
  * SQLite's count of all commits. {@code PRAGMA data_version} would not do: a reader cannot tell whose commit has changed
  * it, and it also changes after a failed write.
+ *
+ * <p>A program such as {@code cp} or {@code mv} bypasses SQLite. The store writes to the database file only when it moves
+ * the write-ahead log there, so this class compares the file with its {@link FileStamp} after the last move.
  */
-final class EditGuard implements AutoCloseable {
-    /** The offset of {@code iChange} in the WAL index. See https://www.sqlite.org/walformat.html. */
-    private static final int COMMIT_COUNT_OFFSET = 8;
-
+final class EditGuard {
     /** An idle store has no call that would notice an edit. This executor uses the JDK's shared timer thread. */
     private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
     final Path file;
 
     private final Runnable onEdit;
-
-    /** Stays open as long as the connections, because closing it releases the process's POSIX locks on the index. */
-    private final RandomAccessFile walIndex;
-
-    private final ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
+    private final FileStamp logStamp;
+    private final FileStamp indexStamp;
 
     // Guarded by this.
+    private final WalIndex index;
     private State state = State.IDLE;
 
     /** SQLite's count after the last commit of the store. It wraps around. */
     private int ownCount;
 
+    /** The database file after the store's last write to it. */
+    private FileStamp stamp;
+
+    /** The number of threads that are moving the write-ahead log into the database file. */
+    private int movers;
+
+    /** What a check looks for. Each scope includes the earlier ones, and costs two or three more system calls. */
+    enum Scope {
+        /** Commits through SQLite. */
+        COMMITS,
+        /** Writes to the files, which the open connections may have read. */
+        CONTENT,
+        /** Deleted, replaced or shortened companion files. */
+        ALL
+    }
+
     private enum State {
         IDLE,
         /** The store has begun a commit, which raises the count by one if it has changed a page. */
         COMMITTING,
-        /** Another program has committed. */
+        /** The connections are closing, which changes the files, but not the count. */
+        CLOSING,
+        /** Another program has changed the database. This state is final. */
         EDITED,
         CLOSED
+    }
+
+    private interface Evidence {
+        boolean showsEdit() throws IOException;
     }
 
     /**
@@ -58,19 +77,22 @@ final class EditGuard implements AutoCloseable {
         this.file = file;
         this.onEdit = onEdit;
         try {
-            walIndex = new RandomAccessFile(file + "-shm", "r");
+            stamp = FileStamp.of(file).backdated();
+            logStamp = FileStamp.of(Path.of(file + "-wal"));
+            indexStamp = FileStamp.of(Path.of(file + "-shm"));
+            index = new WalIndex(file);
+            ownCount = readCount();
         } catch (IOException e) {
-            throw new UncheckedIOException("Could not open the WAL index of " + file + ".", e);
+            throw new UncheckedIOException("Could not open the files of " + file + ".", e);
         }
-        ownCount = readCount();
         setWritable(false);
         NEXT_POLL.execute(this::poll);
     }
 
     private synchronized void poll() {
-        compare();
         if (isWatching()) {
-            NEXT_POLL.execute(this::poll);
+            NEXT_POLL.execute(this::poll); // first, so that an I/O error does not end the polling
+            compare(Scope.ALL);
         }
     }
 
@@ -80,14 +102,14 @@ final class EditGuard implements AutoCloseable {
         try {
             return opener.get();
         } finally {
-            setWritable(state == State.CLOSED);
+            setWritable(!isWatching());
         }
     }
 
     /** Called while the store holds SQLite's write lock. */
     synchronized void beforeCommit() {
         afterCommit(); // a statement that was run directly on the connection may have committed
-        compare();
+        compare(Scope.COMMITS);
         if (state == State.IDLE) {
             state = State.COMMITTING;
         }
@@ -95,51 +117,102 @@ final class EditGuard implements AutoCloseable {
 
     /** Called once a commit has succeeded or failed. */
     synchronized void afterCommit() {
-        if (state != State.COMMITTING) {
-            return;
+        if (state == State.COMMITTING) {
+            compare(Scope.COMMITS);
         }
-        int count = readCount();
-        if (isOwn(count)) {
-            ownCount = count;
+        if (state == State.COMMITTING) {
+            ownCount = index.commitCount();
             state = State.IDLE;
-        } else {
-            noteEdit();
         }
     }
 
-    /** Returns whether another program has committed. If not, no transaction that has begun can see an edit. */
-    synchronized boolean isEdited() {
-        compare();
+    /** See {@link WalIndex#framesToMove}. The value is that of the last check or commit, and costs no system call. */
+    synchronized int framesToMove() {
+        return index.framesToMove();
+    }
+
+    /** Called before the store writes to the database file, which would hide an earlier edit. */
+    synchronized void beforeMove() {
+        compare(Scope.CONTENT);
+        movers++;
+    }
+
+    /** Called once a move has succeeded or failed. */
+    synchronized void afterMove() {
+        movers--;
+        examine(this::renewStamp);
+    }
+
+    /** Returns whether the file was replaced, which no move does. */
+    private boolean renewStamp() throws IOException {
+        FileStamp current = FileStamp.of(file);
+        if (!current.isSameFileAs(stamp)) {
+            return true;
+        }
+        if (!current.equals(stamp)) {
+            stamp = current.backdated();
+            index.read();
+        }
+        return false;
+    }
+
+    /** Returns whether another program has made an edit. If not, no transaction has seen one within that scope. */
+    synchronized boolean isEdited(Scope scope) {
+        compare(scope);
         return state == State.EDITED;
     }
 
-    private void compare() {
-        if (isWatching() && !isOwn(readCount()) && !isOwn(readCount())) { // a commit can tear one reading
-            noteEdit();
+    private void compare(Scope scope) {
+        Scope possible = state == State.CLOSING ? Scope.COMMITS : scope;
+        examine(() -> switch (possible) {
+            case COMMITS -> hasForeignCommit();
+            case CONTENT -> hasForeignCommit() || hasForeignContent();
+            case ALL -> hasForeignCommit() || hasForeignContent() || hasForeignCompanion();
+        });
+    }
+
+    private boolean hasForeignCommit() throws IOException {
+        return !isOwn(readCount()) && !isOwn(readCount()); // a commit can tear one reading
+    }
+
+    private boolean hasForeignContent() throws IOException {
+        boolean isFileEdited = movers == 0 ? stamp.isChanged() : stamp.isReplaced();
+        return isFileEdited || index.hasForeignLog();
+    }
+
+    private boolean hasForeignCompanion() throws IOException {
+        return logStamp.isReplaced() || indexStamp.isReplaced() || index.hasShortLog();
+    }
+
+    private void examine(Evidence evidence) {
+        if (!isWatching()) {
+            return;
+        }
+        boolean isEdited;
+        try {
+            isEdited = evidence.showsEdit();
+        } catch (NoSuchFileException | EOFException e) {
+            isEdited = true;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not check the files of " + file + ".", e);
+        }
+        if (isEdited) {
+            state = State.EDITED;
+            onEdit.run();
         }
     }
 
     private boolean isWatching() {
-        return state == State.IDLE || state == State.COMMITTING;
-    }
-
-    private void noteEdit() {
-        state = State.EDITED;
-        onEdit.run();
+        return state != State.EDITED && state != State.CLOSED;
     }
 
     private boolean isOwn(int count) {
         return count == ownCount || (state == State.COMMITTING && count == ownCount + 1);
     }
 
-    private int readCount() {
-        try {
-            walIndex.seek(COMMIT_COUNT_OFFSET);
-            walIndex.readFully(buffer.array());
-            return buffer.getInt(0);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Could not read the WAL index of " + file + ".", e);
-        }
+    private int readCount() throws IOException {
+        index.read();
+        return index.commitCount();
     }
 
     /** May have no effect. Windows is left out, because it cannot delete the read-only file that a crash leaves. */
@@ -149,15 +222,36 @@ final class EditGuard implements AutoCloseable {
         }
     }
 
-    /** Call this after closing the connections. */
-    @Override
-    public synchronized void close() {
+    /** Checks the files, and then closes the connections, the last of which moves the log and deletes it. */
+    void closeAfter(Runnable closeConnections) {
         try {
-            compare(); // the member may keep the file for its next start
+            beginClosing();
         } finally {
-            state = State.CLOSED;
+            try {
+                closeConnections.run();
+            } finally {
+                release();
+            }
+        }
+    }
+
+    private synchronized void beginClosing() {
+        afterCommit();
+        compare(Scope.ALL); // the member may keep the file for its next start
+        if (isWatching()) {
+            state = State.CLOSING;
+        }
+    }
+
+    private synchronized void release() {
+        try {
+            compare(Scope.COMMITS);
+        } finally {
+            if (isWatching()) {
+                state = State.CLOSED;
+            }
             setWritable(true);
-            Link.closeQuietly(walIndex);
+            index.close();
         }
     }
 }

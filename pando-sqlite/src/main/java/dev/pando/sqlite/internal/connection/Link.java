@@ -100,13 +100,18 @@ public final class Link implements AutoCloseable {
 
     /** On a read-only connection, this also makes sure that its transaction sees no edit by another program. */
     public <T> List<T> query(String sql, Row<T> row, @Nullable Object... arguments) {
+        List<T> values = readRows(sql, row, arguments);
+        if (isReadOnly) {
+            links.requireUnedited();
+        }
+        return values;
+    }
+
+    private <T> List<T> readRows(String sql, Row<T> row, @Nullable Object... arguments) {
         List<T> values = new ArrayList<>();
         try (ResultSet rows = prepare(sql, arguments).executeQuery()) {
             while (rows.next()) {
                 values.add(row.read(rows));
-            }
-            if (isReadOnly) {
-                links.requireUnedited();
             }
             return values;
         } catch (SQLException e) {
@@ -115,8 +120,9 @@ public final class Link implements AutoCloseable {
         }
     }
 
+    /** Unlike {@link #query}, this looks for no edit, so it must not be the first read of a read-only transaction. */
     public long count(String sql) {
-        return query(sql, row -> row.getLong(1)).get(0);
+        return readRows(sql, row -> row.getLong(1)).get(0);
     }
 
     /** Changes a setting. Some take effect when they are prepared, so the statement is not kept. */

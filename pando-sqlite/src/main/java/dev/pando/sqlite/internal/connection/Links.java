@@ -3,6 +3,7 @@ package dev.pando.sqlite.internal.connection;
 import dev.pando.CorruptStoreException;
 import dev.pando.MachineContext;
 import dev.pando.internal.service.OutsideEditException;
+import dev.pando.sqlite.internal.connection.EditGuard.Scope;
 import dev.pando.sqlite.internal.jdbc.TrackingConnection;
 import dev.pando.storage.DiskFullException;
 import java.io.IOException;
@@ -59,10 +60,12 @@ public final class Links implements AutoCloseable {
     /**
      * Keeps other programs from changing a database in WAL mode until {@link #close}. See {@link EditGuard}.
      *
-     * @param writer the only connection that commits to the file, between two transactions
+     * @param writer the only connection that commits to the file, between two transactions. From now on, it moves the
+     *     write-ahead log only within {@link #whileMovingLog}.
      */
     public void protect(Path file, Link writer) {
         writer.run("SELECT 1 FROM sqlite_schema LIMIT 1"); // creates the WAL index
+        writer.set("wal_autocheckpoint = 0");
         guard = new EditGuard(file, () -> edited("changed", file));
         writer.onCommit(writer::beginCommit);
     }
@@ -73,6 +76,7 @@ public final class Links implements AutoCloseable {
     }
 
     public Link openForWriting(Path file) {
+        requireOwnFiles();
         Supplier<Link> opener = () -> open(file.toUri().toASCIIString(), /* isReadOnly= */ false);
         EditGuard current = guard;
         return extended(current == null ? opener.get() : current.whileWritable(opener));
@@ -85,6 +89,7 @@ public final class Links implements AutoCloseable {
     }
 
     public Link openForReading(Path file) {
+        requireOwnFiles(); // SQLite would combine a replaced file with the WAL index of the open connections
         return extended(open(file.toUri().toASCIIString(), /* isReadOnly= */ true));
     }
 
@@ -135,7 +140,7 @@ public final class Links implements AutoCloseable {
     /** Returns the exception for a failure of this member's database, and reports corruption to the member. */
     public UncheckedIOException failure(SQLException cause) {
         EditGuard current = guard;
-        if (current != null && current.isEdited()) { // an edit can cause any error, even a malformed schema
+        if (current != null && current.isEdited(Scope.ALL)) { // an edit can cause any error, even a bad schema
             return edited("changed", current.file);
         }
         if (current != null && Fault.isLockedOut(cause)) {
@@ -169,10 +174,40 @@ public final class Links implements AutoCloseable {
         Objects.requireNonNull(guard).afterCommit();
     }
 
-    /** Throws if another program has changed the database, and makes the member rebuild it. */
+    /** Returns the number of pages in a protected database's write-ahead log, or 0 if all of them have been moved. */
+    public int framesToMove() {
+        return Objects.requireNonNull(guard).framesToMove();
+    }
+
+    /** Runs a WAL checkpoint on a protected database, so that its writes do not count as an edit. */
+    public <T> T whileMovingLog(Supplier<T> move) {
+        EditGuard current = Objects.requireNonNull(guard);
+        current.beforeMove();
+        try {
+            return move.get();
+        } finally {
+            current.afterMove();
+        }
+    }
+
+    /** Throws if another program has committed to the database, and makes the member rebuild it. */
     public void requireUnedited() {
+        requireUnedited(Scope.COMMITS);
+    }
+
+    /** Like {@link #requireUnedited()}, and also notices a write that has bypassed SQLite. */
+    public void requireOwnContent() {
+        requireUnedited(Scope.CONTENT);
+    }
+
+    /** Like {@link #requireOwnContent}, and also notices that a companion file was deleted or replaced. */
+    public void requireOwnFiles() {
+        requireUnedited(Scope.ALL);
+    }
+
+    private void requireUnedited(Scope scope) {
         EditGuard current = guard;
-        if (current != null && current.isEdited()) {
+        if (current != null && current.isEdited(scope)) {
             throw edited("changed", current.file);
         }
     }
@@ -182,9 +217,8 @@ public final class Links implements AutoCloseable {
         return report(new CorruptStoreException(message, new OutsideEditException(message)));
     }
 
-    /** Throws if a connection has had corruption or an I/O error, or another program has changed the database. */
+    /** Throws if a connection has had corruption or an I/O error, or if an edit has been noticed. */
     public void requireIntact() {
-        requireUnedited();
         UncheckedIOException failure = breakdown;
         if (failure != null) {
             throw failure;
@@ -204,13 +238,12 @@ public final class Links implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            List.copyOf(open).forEach(Link::close);
-        } finally {
-            EditGuard current = guard;
-            if (current != null && parent == null) {
-                current.close();
-            }
+        Runnable closeConnections = () -> List.copyOf(open).forEach(Link::close);
+        EditGuard current = guard;
+        if (current != null && parent == null) {
+            current.closeAfter(closeConnections);
+        } else {
+            closeConnections.run();
         }
     }
 }

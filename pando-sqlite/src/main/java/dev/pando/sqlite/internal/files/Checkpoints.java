@@ -25,6 +25,11 @@ public final class Checkpoints {
     /** How long commands wait for the running queries. It is below the time after which a state machine is stuck. */
     public static final int READER_WAIT_MS = 2_000;
 
+    /** The length of the write-ahead log at which SQLite would move it by default. */
+    private static final int FRAMES_WORTH_MOVING = 1_000;
+
+    private static final String MOVE_LOG = "PRAGMA main.wal_checkpoint(PASSIVE)";
+
     private static final int PAGES_PER_SYNC = 1_024;
     private static final int PAGES_WORTH_SHRINKING = 64;
 
@@ -32,10 +37,8 @@ public final class Checkpoints {
     private final Path file;
     private final Link writer;
 
+    /** While this is set, the writer leaves the log alone, because the copying task moves it when it ends. */
     private volatile boolean isCopying;
-
-    /** Whether the writer's automatic WAL checkpoints are off, because the copying task runs one when it ends. */
-    private boolean isAutoCheckpointOff;
 
     private long batches;
 
@@ -65,13 +68,11 @@ public final class Checkpoints {
             source.close();
             throw e;
         }
-        writer.set("wal_autocheckpoint = 0"); // until the task has moved the log
-        isAutoCheckpointOff = true;
         isCopying = true;
         return () -> {
             try (source) {
                 copy(source, target);
-                catchUp(source);
+                catchUp(source); // its new connection checks that no edit has reached the copy
             } finally {
                 isCopying = false;
             }
@@ -118,8 +119,20 @@ public final class Checkpoints {
         try (Link mover = links.openForWriting(file)) {
             mover.set("synchronous = OFF");
             source.close();
-            mover.set("wal_checkpoint(PASSIVE)");
+            long unused = links.whileMovingLog(() -> mover.count(MOVE_LOG));
         }
+    }
+
+    /** Replaces SQLite's automatic WAL checkpoint, and like that ignores a failure, which loses nothing. */
+    private void moveLog() {
+        boolean unused = links.whileMovingLog(() -> {
+            try {
+                writer.execute(MOVE_LOG);
+                return true;
+            } catch (SQLException e) {
+                return false;
+            }
+        });
     }
 
     /**
@@ -131,9 +144,8 @@ public final class Checkpoints {
         if (isCopying) {
             return;
         }
-        if (isAutoCheckpointOff) {
-            writer.set("wal_autocheckpoint = 1000"); // SQLite's default
-            isAutoCheckpointOff = false;
+        if (links.framesToMove() >= FRAMES_WORTH_MOVING) {
+            moveLog();
         }
         if (batches % BATCHES_PER_LOG_CHECK != 0) {
             return;
@@ -179,7 +191,7 @@ public final class Checkpoints {
     /** Moves the log into the database. Returns false if a query or a full disk is in the way, which loses nothing. */
     private boolean truncateLog() {
         try {
-            return writer.count("PRAGMA main.wal_checkpoint(TRUNCATE)") == 0;
+            return links.whileMovingLog(() -> writer.count("PRAGMA main.wal_checkpoint(TRUNCATE)")) == 0;
         } catch (UncheckedIOException e) {
             if (e.getCause() instanceof DiskFullException) {
                 return false;

@@ -144,6 +144,7 @@ public final class SqliteStore implements Store<Connection, Connection>, Browsab
 
     @Override
     public void endBatch() {
+        database.writer.link.links.requireOwnContent();
         database.readers.endVersion();
         database.checkpoints.limitWriteAheadLog();
     }

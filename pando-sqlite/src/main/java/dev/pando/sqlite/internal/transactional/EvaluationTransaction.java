@@ -28,6 +28,8 @@ final class EvaluationTransaction {
     /** Whether the transaction holds exactly the {@link #evaluated} changes. False while a handler runs. */
     private boolean isIntact;
 
+    private boolean hasUncheckedResults;
+
     /** Null between handlers. */
     private @Nullable Recorder recorder;
 
@@ -50,6 +52,11 @@ final class EvaluationTransaction {
 
     boolean isOpen() {
         return isOpen;
+    }
+
+    /** Returns whether the leader has decided anything in this transaction. A {@link Recording} checks itself. */
+    boolean hasUncheckedResults() {
+        return hasUncheckedResults;
     }
 
     byte[] evaluate(Attempt attempt, ForeignKeyCheck keyCheck, EffectStore.Update<Connection> handler)
@@ -88,8 +95,9 @@ final class EvaluationTransaction {
     }
 
     private <T> T run(Attempt attempt, ForeignKeyCheck keyCheck, boolean isReadOnly, Work<T> work) throws Exception {
-        engine.link.links.requireIntact();
+        requireUsable();
         beginHandler();
+        hasUncheckedResults = true;
         Recorder recording = new Recorder(engine, rowChecks, keyCheck, attempt, isReadOnly, this::beginHandler);
         Connections connections = new Connections(recording, engine.pool);
         T result;
@@ -110,7 +118,9 @@ final class EvaluationTransaction {
     /** Like {@link #evaluate}, for changes that are already recorded. */
     void adopt(Attempt attempt, ForeignKeyCheck keyCheck, byte[] changes, long dateMs) throws SQLException {
         try {
-            Recorder unused = beginAlone(attempt, keyCheck);
+            engine.link.links.requireIntact();
+            Recorder unused = beginRecorder(attempt, keyCheck);
+            hasUncheckedResults = true;
             engine.replayer.replay(changes, dateMs);
             if (engine.hasForeignKeys()) {
                 engine.scratch.checkDeferred();
@@ -123,7 +133,7 @@ final class EvaluationTransaction {
 
     /** Like {@link #adopt}, for changes that this member has checked already. */
     void repeat(byte[] changes, long dateMs) {
-        engine.link.links.requireIntact();
+        requireUsable();
         beginHandler();
         engine.replayer.replay(changes, dateMs);
         keep(changes, dateMs);
@@ -139,7 +149,16 @@ final class EvaluationTransaction {
 
     /** Begins a transaction that stays open until {@link #rollBack}, and returns its recorder. */
     Recorder beginAlone(Attempt attempt, ForeignKeyCheck keyCheck) {
+        requireUsable();
+        return beginRecorder(attempt, keyCheck);
+    }
+
+    private void requireUsable() {
+        engine.link.links.requireUnedited();
         engine.link.links.requireIntact();
+    }
+
+    private Recorder beginRecorder(Attempt attempt, ForeignKeyCheck keyCheck) {
         beginHandler();
         Recorder recording =
                 new Recorder(engine, rowChecks, keyCheck, attempt, /* isReadOnly= */ false, this::beginHandler);
@@ -183,6 +202,7 @@ final class EvaluationTransaction {
         if (isOpen) {
             isIntact = false;
             recorder = null;
+            hasUncheckedResults = false;
             evaluated.clear();
             engine.rollBack();
             engine.scratch.unlock();

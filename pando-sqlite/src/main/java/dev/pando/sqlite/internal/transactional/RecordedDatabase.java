@@ -212,6 +212,9 @@ public final class RecordedDatabase implements AutoCloseable {
     }
 
     public void rollBack() {
+        if (batch.hasUncheckedResults()) {
+            link.links.requireOwnContent();
+        }
         link.links.requireIntact();
         batch.rollBack();
     }
@@ -230,7 +233,7 @@ public final class RecordedDatabase implements AutoCloseable {
         try {
             engine.replayer.replay(changes, dateMs);
         } catch (RuntimeException e) {
-            link.links.requireUnedited(); // after an edit, the member needs no other member's checkpoint
+            link.links.requireOwnFiles(); // after an edit, the member needs no other member's checkpoint
             throw e;
         }
     }

@@ -64,6 +64,7 @@ public final class Recording {
      */
     public byte[] finish(long dateMs) throws SQLException {
         byte[] changes = recorder.finish();
+        engine.link.links.requireOwnContent();
         suspend();
         transaction.keep(changes, dateMs);
         return changes;

@@ -192,6 +192,7 @@ final class CheckpointsTest {
                 assertThat(read.run()).isEqualTo("0");
             }
             db.command("INSERT INTO t VALUES ('moves the log')");
+            db.store.endBatch();
             db.command("INSERT INTO t VALUES ('reuses the log')");
 
             assertThat(logBytes()).isLessThan(Link.LOG_LIMIT_BYTES);

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /** An attempt with a fixed date, and limits that a test can set. */
-final class TestAttempt implements Attempt {
+public final class TestAttempt implements Attempt {
     /** 2001-02-03 04:05:06.789 UTC. */
     static final long DATE_MS = 981_173_106_789L;
 
@@ -24,7 +24,7 @@ final class TestAttempt implements Attempt {
     private final RandomGenerator random;
     private boolean isTooLarge;
 
-    TestAttempt(long dateMs) {
+    public TestAttempt(long dateMs) {
         this.dateMs = dateMs;
         this.random = new SplittableRandom(dateMs);
     }
