@@ -6,7 +6,6 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.pando.jdbc.internal.connection.Database;
 import java.io.File;
 import java.nio.file.Path;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.dao.NonTransientDataAccessException;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Interrupts, stops and misuses the connections of a cluster of one, which must then be clean or closed. */
 @Tag("real-clock")
@@ -56,13 +53,6 @@ final class CleanConnectionTest {
         source.close();
     }
 
-    private HikariDataSource poolOfOne() {
-        HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl(source.getUrl());
-        pool.setMaximumPoolSize(1);
-        return pool;
-    }
-
     @Test
     void interruptedThreadReadsWritesAndCommits() throws SQLException {
         Thread.currentThread().interrupt();
@@ -71,46 +61,6 @@ final class CleanConnectionTest {
 
         assertThat(rows(db, "SELECT v FROM t")).isEqualTo("1 2 3");
         assertThat(Thread.interrupted()).isTrue();
-    }
-
-    @Test
-    void poolResetsTheConnectionOfAnInterruptedRequest() throws SQLException {
-        try (HikariDataSource pool = poolOfOne()) {
-            try (Connection borrowed = pool.getConnection()) {
-                rows(borrowed, "DELETE FROM t", "INSERT INTO t VALUES (1)");
-                borrowed.setAutoCommit(false);
-                rows(borrowed, "INSERT INTO t VALUES (2)");
-                Thread.currentThread().interrupt();
-            }
-            assertThat(Thread.interrupted()).isTrue();
-
-            new JdbcTemplate(pool).update("INSERT INTO t VALUES (3)");
-        }
-
-        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 3");
-    }
-
-    @Test
-    void poolKeepsAnOpenTransactionAfterAStatementThatIsNotAllowed() throws SQLException {
-        try (HikariDataSource pool = poolOfOne();
-                Connection borrowed = pool.getConnection()) {
-            borrowed.setAutoCommit(false);
-            rows(borrowed, "INSERT INTO t VALUES (2)");
-
-            failsWith("42000", () -> rows(borrowed, "ATTACH 'other.db' AS other"));
-
-            borrowed.commit();
-        }
-        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 2");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ATTACH 'other.db' AS other", "CREATE TEMP TABLE left_over (v)"})
-    void springCallsABrokenRulePermanent(String sql) {
-        JdbcTemplate jdbc = new JdbcTemplate(source);
-
-        assertThatThrownBy(() -> jdbc.execute(sql)).isInstanceOf(NonTransientDataAccessException.class);
-        assertThatThrownBy(() -> jdbc.batchUpdate(sql)).isInstanceOf(NonTransientDataAccessException.class);
     }
 
     @Test

@@ -63,7 +63,7 @@ final class ConnectionSettingsTest {
                 })
                 .get();
 
-        rows(other, "INSERT INTO t VALUES (1)");
+        rows(other, "PRAGMA busy_timeout = 0", "INSERT INTO t VALUES (1)");
 
         assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("1");
     }

@@ -110,6 +110,18 @@ final class OutsideEditTest {
     }
 
     @Test
+    void exportNeverHasOverwrittenBytes() throws Exception {
+        overwriteAValue();
+        Path export = dir.resolve("export.db");
+
+        PandoDriver.export(url, export);
+
+        try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + export)) {
+            assertThat(rows(plain, "SELECT v FROM words")).isEqualTo("committed");
+        }
+    }
+
+    @Test
     void overwrittenBytesDoNotSurviveARestart() throws Exception {
         overwriteAValue();
 

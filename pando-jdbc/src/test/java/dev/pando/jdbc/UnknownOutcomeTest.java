@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,22 @@ final class UnknownOutcomeTest {
 
         assertThat(db.isClosed()).isTrue();
         db.rollback();
+    }
+
+    @Test
+    void cancelledCommitThatItsMemberCannotApplyClosesItsConnection(@TempDir Path dir) throws Exception {
+        try (ThreeMembers cluster = new ThreeMembers(dir, "10m");
+                Connection db = cluster.connect(1);
+                Statement sql = db.createStatement()) {
+            rows(db, "CREATE TABLE t (v)", "BEGIN", "INSERT INTO t VALUES (1)");
+            cluster.gates.get(1).close(cluster.memberAt(0));
+            Future<Boolean> commit = untilItWaits(() -> sql.execute("COMMIT"));
+
+            sql.cancel();
+
+            failsWith("08007", commit);
+            assertThat(db.isClosed()).isTrue();
+        }
     }
 
     @ParameterizedTest

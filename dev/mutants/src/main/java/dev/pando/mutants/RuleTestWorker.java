@@ -58,7 +58,8 @@ final class RuleTestWorker {
                     .filter(name -> !name.startsWith("dev.pando.http.console."))
                     .filter(name ->
                             !name.matches("dev\\.pando\\.sqlite\\.internal\\.onstore\\.(LibrariesTest|CommandsTest)"))
-                    .filter(name -> !name.matches("dev\\.pando\\.jdbc\\.(LibrariesTest|bank\\..*)"))
+                    .filter(name ->
+                            !name.matches("dev\\.pando\\.jdbc\\.(LibrariesTest|PooledErrorsTest|(bank|pool)\\..*)"))
                     .sorted(Comparator.comparing(RuleTestWorker::rank).thenComparing(name -> name))
                     .toList();
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.Consistency;
+import dev.pando.CorruptStoreException;
 import dev.pando.Member;
 import dev.pando.Readiness;
 import dev.pando.internal.service.AppliedBarrier;
@@ -202,13 +203,18 @@ public final class Database {
     public void export(Path file, Duration busyTimeout) throws SQLException {
         CallLimits limits = new CallLimits(environment, busyTimeout);
         barrier(Consistency.LINEARIZABLE, limits);
-        Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, limits);
-        try {
-            PlainFiles.export(snapshot, file);
-        } catch (IOException e) {
-            throw new SQLException("Could not export to " + file + ". " + e, "58030", e);
-        } finally {
-            snapshot.removeUser();
+        while (true) {
+            Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, limits);
+            try {
+                PlainFiles.export(snapshot, file);
+                return;
+            } catch (IOException e) {
+                throw new SQLException("Could not export to " + file + ". " + e, "58030", e);
+            } catch (CorruptStoreException e) {
+                awaitRebuild(e, limits);
+            } finally {
+                snapshot.removeUser();
+            }
         }
     }
 

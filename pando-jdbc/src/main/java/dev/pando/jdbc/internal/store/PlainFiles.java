@@ -50,6 +50,7 @@ public final class PlainFiles {
                 copy(snapshot.connection(), file);
                 return true;
             });
+            snapshot.requireOwnContent();
             try (SQLiteConnection copy = open(file, new Properties());
                     Statement statement = copy.createStatement()) {
                 statement.execute("PRAGMA journal_mode = DELETE");

@@ -49,6 +49,11 @@ public final class Snapshot implements Backend {
         return reader.pool;
     }
 
+    /** Throws if another program has written to the database's files. */
+    void requireOwnContent() {
+        reader.link.links.requireOwnContent();
+    }
+
     SQLiteConnection connection() {
         return reader.link.connection;
     }

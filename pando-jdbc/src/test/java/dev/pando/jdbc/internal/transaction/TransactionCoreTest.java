@@ -79,11 +79,11 @@ final class TransactionCoreTest {
 
     @Test
     void memberThatWasRemovedFromTheQueueAsksAgainAtOnce() {
-        member.writer("leaked");
-        member.pass(LEASE_MS);
+        Transaction evicted = member.writer("a");
+        member.otherWrites();
         member.otherRequests();
 
-        member.begin(caller("b", HOUR_MS));
+        member.begin(evicted, caller("a", HOUR_MS));
 
         assertThat(member.commandsInFlight()).containsExactly(DriverService.Lock.class);
     }
@@ -271,6 +271,19 @@ final class TransactionCoreTest {
         member.run(() -> member.core.release(lock));
         member.respond();
         assertThat(member.lock.holder()).isEqualTo(OTHER);
+    }
+
+    @Test
+    void commitOfAMigrationsSecondConnectionDoesNotPassTheLockOn() {
+        member.begin(new Transaction(new MigrationLock()), caller("tool", 0));
+        member.respond();
+        member.otherRequests();
+
+        member.commit(member.writer("tool"));
+        member.respond();
+
+        assertThat(member.head.number()).isEqualTo(1);
+        assertThat(member.lock.holder()).isEqualTo(OWNER);
     }
 
     @Test
