@@ -46,7 +46,7 @@ final class Catalogue {
                     CheckedEffectMutants.ALL,
                     SqlFidelityMutants.ALL,
                     DriverMutants.ALL,
-                    ConnectionMutants.ALL,
+                    JdbcConnectionMutants.ALL,
                     DeadOwnerMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,

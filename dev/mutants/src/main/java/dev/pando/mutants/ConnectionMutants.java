@@ -1,179 +1,86 @@
 package dev.pando.mutants;
 
-import static dev.pando.mutants.SourceModule.JDBC;
+import static dev.pando.mutants.SourceModule.RAFT;
+import static dev.pando.mutants.SourceModule.TRANSPORT;
 
 import java.util.List;
 
-/** Faults in the rules that keep a JDBC connection from losing, repeating or inventing a write. */
+/** Mutants of the checks on dialled and accepted connections. */
 final class ConnectionMutants {
+    private static final String TLS = "Simulation does not use TLS.";
+
     private ConnectionMutants() {}
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
-                    "connection-read-shows-a-pending-commit",
-                    "A read before the first write returns data that may still be lost.",
-                    JDBC.edit(
-                            "internal/connection/SqlTransaction",
-                            "durable.outcome.digest().equals(outcome.digest())",
-                            "true")),
+                            "dialled-peer-stays-trusted",
+                            "A dialled connection stays open after its peer's certificate authority is removed.",
+                            TRANSPORT.edit("tls/PeerTrust", "return isTrusted(chain);", "return true;"))
+                    .ruleTestsAlone(TLS),
             Mutant.of(
-                    "connection-error-rests-on-a-pending-commit",
-                    "A statement fails because of a commit that may still be lost.",
-                    JDBC.edit(
-                            "internal/connection/SqlTransaction",
-                            "(hasWritten && outcome.error() == null)",
-                            "hasWritten")),
+                            "dialling-does-not-reload-tls-files",
+                            "Only accepting a connection reloads changed TLS files.",
+                            TRANSPORT.edit("tcp/TlsLayer", """
+                            check();
+                            Credentials credentials = files.current();
+                            String host
+                            """, """
+                            Credentials credentials = files.current();
+                            String host
+                            """))
+                    .ruleTestsAlone(TLS),
             Mutant.of(
-                    "connection-shows-a-result-of-a-lost-commit",
-                    "A statement that has waited for a commit ignores its rejection.",
-                    JDBC.edit("internal/connection/SqlTransaction", "if (!beneath.isDurable()) {", "if (false) {")),
+                            "periodic-tls-reload-keeps-connections",
+                            "The periodic reload of the TLS files does not check open connections.",
+                            TRANSPORT.edit(
+                                    "tcp/TlsLayer",
+                                    "if (files.refreshAndRetry()) {",
+                                    "if (files.refreshAndRetry() && false) {"))
+                    .ruleTestsAlone(TLS),
             Mutant.of(
-                    "connection-mixes-durable-states",
-                    "Reads of two durable states need no confirmation.",
-                    JDBC.edit(
-                            "internal/transaction/Transaction",
-                            "(matched != null && !matched.equals(durable))",
+                            "handshake-outlives-revocation",
+                            "A handshake that spans a reload is checked against the old CA file only.",
+                            TRANSPORT.edit("tcp/TlsLayer", "!now.equals(used) && !now.trusts(peer)", "false"))
+                    .ruleTestsAlone(TLS),
+            Mutant.of(
+                            "context-skips-host-and-role",
+                            "With an SSLContext, any trusted certificate may act as the dialled member.",
+                            TRANSPORT.edit("tcp/TlsLayer", "credentials.checkDialled(TlsPeer.of(engine), host);", ""))
+                    .ruleTestsAlone(TLS),
+            Mutant.of(
+                            "every-spiffe-workload-is-a-client",
+                            "A member admits every SPIFFE id that its CA signed.",
+                            TRANSPORT.edit("tcp/TlsLayer", "roles.admits(peer.certificate())", "true"))
+                    .ruleTestsAlone(TLS),
+            Mutant.of(
+                            "spiffe-id-among-several-uris",
+                            "A certificate with several URI names counts as a SPIFFE certificate.",
+                            TRANSPORT.edit("tls/SpiffeIds", "uris.size() != 1", "uris.isEmpty()"))
+                    .ruleTestsAlone(TLS),
+            Mutant.of(
+                    "handshake-ignores-expected-member",
+                    "A member accepts a connection that is meant for another member.",
+                    RAFT.edit(
+                            "runtime/node/ConnectionAcceptor",
+                            "hello.expected() != null && !hello.expected().equals(target.self())",
                             "false")),
             Mutant.of(
-                    "connection-survives-a-failed-rollback",
-                    "A pool lends out a connection that it has not reset.",
-                    JDBC.edit("internal/connection/DriverBackend", "limits.closeFor(failure);", "")),
+                    "handshake-ignores-cluster-of-clients",
+                    "Only members are checked for their cluster id, not clients or joiners.",
+                    RAFT.edit(
+                            "runtime/node/ConnectionAcceptor",
+                            "sender == null && hello.cluster().equals(ClusterId.UNKNOWN)",
+                            "sender == null")),
             Mutant.of(
-                    "connection-survives-an-unknown-outcome",
-                    "A connection stays open although its commit is in doubt.",
-                    JDBC.edit("internal/connection/Errors", "limits.closeFor(unknown);", "")),
+                    "message-sender-is-not-checked",
+                    "A Raft message counts although its sender is not the connection's member.",
+                    RAFT.edit("runtime/node/PacketRouter", "!message.from().equals(sender) ||", "")),
             Mutant.of(
-                    "connection-calls-an-unknown-outcome-a-failure",
-                    "A caller retries a commit that may take effect.",
-                    JDBC.edit(
-                            "internal/transaction/TransactionCore",
-                            "commit.decision() == Decision.UNKNOWN && commit.hasChanges()",
-                            "false")),
+                    "dialled-connection-ignores-raised-level",
+                    "A dialled connection opens although the protocol level rose during its handshake.",
+                    RAFT.edit("runtime/peer/PeerConnection", "welcome.level() < peers.clusterLevel()", "false")),
             Mutant.of(
-                    "connection-calls-a-timed-out-commit-a-failure",
-                    "A caller retries a commit that is still in flight.",
-                    JDBC.edit(
-                            "internal/transaction/TransactionCore",
-                            "transaction.state() == State.COMMITTING && awaited != null && awaited.hasChanges()",
-                            "false")),
-            Mutant.of(
-                    "connection-gives-up-a-healthy-commit",
-                    "A cancellation makes an outcome unknown without an outage.",
-                    JDBC.edit(
-                            "internal/transaction/Deadlines",
-                            "hasGivenUp && waitedNanos >= MIN_OUTAGE_NANOS",
-                            "hasGivenUp")),
-            Mutant.of(
-                    "connection-interrupt-ends-a-commit",
-                    "An interrupt makes an outcome unknown.",
-                    JDBC.edit(
-                            "internal/transaction/Deadlines",
-                            "boolean hasGivenUp = stop == Stop.CANCELLED",
-                            "boolean hasGivenUp = stop != Stop.NONE")),
-            Mutant.of(
-                    "connection-busy-timeout-ends-a-commit",
-                    "A short busy_timeout makes an outcome unknown.",
-                    JDBC.edit(
-                            "internal/transaction/Deadlines",
-                            "Math.max(caller.busyNanos(), MIN_UNKNOWN_NANOS)",
-                            "caller.busyNanos()")),
-            Mutant.of(
-                    "connection-calls-a-lock-wait-an-outage",
-                    "A wait for another writer is reported as a lost majority.",
-                    JDBC.edit(
-                            "internal/transaction/TransactionCore",
-                            "commands.unansweredNanos(nowNanos) >= UNANSWERED_NANOS",
-                            "true")),
-            Mutant.of(
-                    "connection-loses-an-interrupt",
-                    "A thread loses its interrupt status while it waits.",
-                    JDBC.edit("internal/connection/CallLimits", "Thread.currentThread().interrupt();", "")),
-            Mutant.of(
-                    "connection-failed-prepare-starts-a-transaction",
-                    "A pool's next borrower reads an old snapshot.",
-                    JDBC.edit("internal/connection/DriverBackend", "return runAlone(read);", "return run(read);")),
-            Mutant.of(
-                    "connection-test-query-keeps-the-lock",
-                    "An idle connection in a pool blocks all writers.",
-                    JDBC.edit(
-                            "internal/connection/DriverBackend",
-                            "statementsBefore == 0 && statements == 1 ? transaction : null",
-                            "null")),
-            Mutant.of(
-                    "connection-ignored-result-ends-a-transaction",
-                    "A transaction loses the lock after a real read.",
-                    JDBC.edit(
-                            "internal/connection/DriverBackend",
-                            "statementsBefore == 0 && statements == 1 ?",
-                            "statements == 1 ?")),
-            Mutant.of(
-                    "connection-waits-on-a-lost-place",
-                    "A member waits a lease for a place that it no longer has.",
-                    JDBC.edit(
-                            "internal/transaction/MemberLock",
-                            "state = State.UNCERTAIN; // a renewal",
-                            "state = State.QUEUED; // a renewal")),
-            Mutant.of(
-                    "connection-takes-the-turn-from-its-own-writes",
-                    "A shared worker makes another thread's transaction fail.",
-                    JDBC.edit("internal/transaction/Turns", " && holder.access() != Access.WRITTEN", "")),
-            Mutant.of(
-                    "connection-commits-a-failed-transaction",
-                    "A commit succeeds although the lost lock has failed its transaction.",
-                    JDBC.edit(
-                            "internal/connection/SqlTransaction",
-                            "if (life.state() == Transaction.State.ENDED) {",
-                            "if (life.isOver()) {")),
-            Mutant.of(
-                    "connection-cancels-another-statement",
-                    "A late cancellation stops a pool's next borrower.",
-                    JDBC.edit(
-                            "internal/connection/CallLimits",
-                            "if (statement.equals(running)) {\n            cancelled = statement;",
-                            "if (running != null) {\n            cancelled = running;")),
-            Mutant.of(
-                    "connection-commits-half-a-transaction",
-                    "The writes after a statement's rollback commit without the earlier ones.",
-                    JDBC.edit("internal/connection/DriverBackend", "losesWrites && isInTransaction", "false")),
-            Mutant.of(
-                    "connection-hides-a-partial-batch",
-                    "A caller repeats a batch whose first entries are committed.",
-                    JDBC.edit("internal/connection/DriverBackend", "commitsInCall == 0 ?", "true ?")),
-            Mutant.of(
-                    "migration-has-an-ordinary-lease",
-                    "Another instance runs the migration of a paused one again.",
-                    JDBC.edit("internal/transaction/TransactionCore", "lock.beginMigration();", "")),
-            Mutant.of(
-                    "migration-lock-is-not-renewed",
-                    "Another instance runs a slow migration again.",
-                    JDBC.edit(
-                            "internal/transaction/TransactionCore",
-                            "migration == null ? releaseIfUnused() : keepFor(migration)",
-                            "migration == null ? releaseIfUnused() : NEVER")),
-            Mutant.of(
-                    "migration-lock-is-passed-on",
-                    "A second connection's commit lets another instance run the migration.",
-                    JDBC.edit("internal/transaction/TransactionCore", "migration != null ? Afterwards.KEEP : ", "")),
-            Mutant.of(
-                    "migration-loses-its-turn",
-                    "A slow migration counts as stalled.",
-                    JDBC.edit("internal/transaction/Turns", " && !holder.isMigration()", "")),
-            Mutant.of(
-                    "migration-admits-other-threads",
-                    "A migration overwrites the commit of another thread.",
-                    JDBC.edit(
-                            "internal/transaction/MigrationLock",
-                            "return own.isOver() && !other.isMigration();",
-                            "return !other.isMigration();")),
-            Mutant.of(
-                    "migration-admits-a-second-tool",
-                    "Two tools in one process run the same migration.",
-                    JDBC.edit(
-                            "internal/transaction/MigrationLock",
-                            "return own.isOver() && !other.isMigration();",
-                            "return own.isOver();")),
-            Mutant.of(
-                    "migration-continues-without-its-lock",
-                    "A migration is applied after another instance has run it.",
-                    JDBC.edit("internal/transaction/MigrationLock", "state = State.LOST;", "")));
+                    "accepted-connection-ignores-raised-level",
+                    "An accepted connection opens although the protocol level rose during its handshake.",
+                    RAFT.edit("runtime/peer/PeerConnections", "level < connector.committedLevel()", "false")));
 }
