@@ -255,6 +255,39 @@ final class DriverTest {
                 .isEqualTo("7");
     }
 
+    /** Another connection has inserted the row 9 in between, which a write must neither report nor hide. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "UPDATE t SET v = v + 1; 7",
+                "INSERT OR IGNORE INTO t VALUES (9, 0); 7",
+                "INSERT INTO t VALUES (9, 0) ON CONFLICT DO UPDATE SET v = 1; 7",
+                "INSERT INTO keyed VALUES (9); 7",
+                "INSERT INTO child VALUES (9); 9",
+                "INSERT INTO child SELECT id FROM t; 9",
+                "INSERT INTO child VALUES (last_insert_rowid() + 1); 8",
+                "CREATE TABLE later (v); 7"
+            })
+    void lastRowIdChangesOnlyWithTheConnectionsOwnInsert(String write, String expected) throws SQLException {
+        rows(db, "CREATE TABLE keyed (id PRIMARY KEY) WITHOUT ROWID", "CREATE TABLE child (id INTEGER PRIMARY KEY)");
+        rows(db, "INSERT INTO t VALUES (7, 70)");
+        rows(connect(""), "INSERT INTO t VALUES (9, 90)");
+
+        assertThat(rows(db, "BEGIN", write, "SELECT last_insert_rowid()")).isEqualTo(expected);
+        assertThat(rows(db, "COMMIT", "SELECT last_insert_rowid()")).isEqualTo(expected);
+    }
+
+    @Test
+    void insertOfATriggerLeavesTheLastRowId() throws SQLException {
+        rows(db, "CREATE TRIGGER copy AFTER DELETE ON t BEGIN INSERT INTO t VALUES (20, 0); END");
+        rows(db, "INSERT INTO t VALUES (7, 70)");
+        rows(connect(""), "INSERT INTO t VALUES (9, 90)");
+
+        assertThat(rows(db, "DELETE FROM t WHERE id = 1", "SELECT last_insert_rowid()"))
+                .isEqualTo("7");
+    }
+
     @Test
     void foreignKeysFollowEachConnectionsSetting() throws SQLException {
         Connection enforcing = connect("&foreign_keys=on");

@@ -41,7 +41,7 @@ final class DriverMutants {
             Mutant.of(
                     "driver-draft-ignores-other-results",
                     "A transaction commits although its statements now have other results.",
-                    JDBC.edit("internal/connection/Draft", " && again.digest().equals(seen.get(i).digest)", "")),
+                    JDBC.edit("internal/connection/Draft", " && seen.get(i).isSame.test(again)", "")),
             Mutant.of(
                     "driver-draft-ignores-earlier-reads",
                     "What a transaction has read before its first write does not count.",

@@ -12,10 +12,7 @@ final class JdbcConnectionMutants {
             Mutant.of(
                     "jdbc-read-shows-a-pending-commit",
                     "A read before the first write returns data that may still be lost.",
-                    JDBC.edit(
-                            "internal/connection/SqlTransaction",
-                            "durable.outcome.digest().equals(outcome.digest())",
-                            "true")),
+                    JDBC.edit("internal/connection/SqlTransaction", "durable.outcome.isSameAs(outcome)", "true")),
             Mutant.of(
                     "jdbc-error-rests-on-a-pending-commit",
                     "A statement fails because of a commit that may still be lost.",

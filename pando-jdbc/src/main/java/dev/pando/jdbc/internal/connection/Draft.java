@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,7 @@ final class Draft implements Drafter {
         void awaitDecision(Chain chain) throws SQLException;
     }
 
-    private record Seen(Step<?> step, long dateMs, String digest) {}
+    private record Seen(Step<?> step, long dateMs, Predicate<Outcome<?>> isSame) {}
 
     private interface Work<T> {
         T run(Recording current, long dateMs) throws SQLException;
@@ -138,7 +139,7 @@ final class Draft implements Drafter {
             attempt.yieldToCommits(); // a result that is too large for the heap can still stream from a snapshot
         }
         workNanos += database.environment.nowNanos() - startNanos;
-        steps.add(new Seen(step, dateMs, outcome.digest()), step);
+        steps.add(new Seen(step, dateMs, outcome.remember()), step);
         return outcome;
     }
 
@@ -251,7 +252,7 @@ final class Draft implements Drafter {
         List<Seen> seen = steps.entries();
         for (int i = 0; i < seen.size() && isSame; i++) {
             Outcome<?> again = runOn(fresh, seen.get(i).step, seen.get(i).dateMs);
-            isSame = again.isRepeatable() && again.digest().equals(seen.get(i).digest);
+            isSame = again.isRepeatable() && seen.get(i).isSame.test(again);
         }
         return isSame;
     }

@@ -280,7 +280,7 @@ final class SqlTransaction implements Draft.Owner {
         }
         if (!hasWritten) {
             Applied<T> durable = runOnApplied(step);
-            if (durable.outcome.digest().equals(outcome.digest())) {
+            if (durable.outcome.isSameAs(outcome)) {
                 life.noteMatch(beneath, durable.head);
                 return true;
             }

@@ -44,7 +44,7 @@ final class EditGuard {
     /** The number of threads that are moving the write-ahead log into the database file. */
     private int movers;
 
-    /** What a check looks for. Each scope includes the earlier ones, and costs two or three more system calls. */
+    /** What a check looks for. Each scope includes the earlier ones. Those after the first cost three more system calls each. */
     enum Scope {
         /** Commits through SQLite. */
         COMMITS,

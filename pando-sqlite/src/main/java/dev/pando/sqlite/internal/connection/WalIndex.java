@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the header of SQLite's WAL index, which describes the write-ahead log. The getters return the values of the last
@@ -30,6 +32,9 @@ final class WalIndex implements AutoCloseable {
     /** Stays open as long as the connections, because closing it releases the process's POSIX locks on the index. */
     private final RandomAccessFile index;
 
+    /** The header in memory, where reading it costs no system call. Null on Windows, which deletes no mapped file. */
+    private final @Nullable ByteBuffer mapped;
+
     private final RandomAccessFile log;
     private final ByteBuffer header =
             ByteBuffer.allocate(MOVED_FRAMES_OFFSET + Integer.BYTES).order(ByteOrder.nativeOrder());
@@ -43,11 +48,23 @@ final class WalIndex implements AutoCloseable {
             Link.closeQuietly(log);
             throw e;
         }
+        try {
+            boolean isPosix =
+                    database.getFileSystem().supportedFileAttributeViews().contains("posix");
+            mapped = isPosix ? index.getChannel().map(FileChannel.MapMode.READ_ONLY, 0, header.capacity()) : null;
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
     }
 
     void read() throws IOException {
-        index.seek(0);
-        index.readFully(header.array());
+        if (mapped != null) {
+            mapped.get(0, header.array());
+        } else {
+            index.seek(0);
+            index.readFully(header.array());
+        }
     }
 
     /** Returns the number of commits by all programs. It wraps around. */

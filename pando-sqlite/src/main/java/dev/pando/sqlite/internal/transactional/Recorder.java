@@ -12,12 +12,15 @@ import dev.pando.sqlite.internal.changes.Write;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
+import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.sql.SqlRules;
 import dev.pando.sqlite.internal.transactional.engine.SchemaFacts;
 import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
@@ -53,6 +56,9 @@ final class Recorder extends QueryBackend {
     private @Nullable Inputs running;
 
     private long changedRows;
+
+    /** The value of {@code last_insert_rowid()} that SQLite has not received yet; null if SQLite's own is right. */
+    private @Nullable Long postponedRowId;
 
     /** Whether a write may have violated a deferred constraint. */
     private boolean mayHaveDeferred;
@@ -210,6 +216,9 @@ final class Recorder extends QueryBackend {
             rowChecks.verify(sql, engine.schema);
         } finally {
             running = null;
+            if (postponedRowId != null && engine.changed.hasInsertedRowId()) {
+                postponedRowId = null;
+            }
         }
         if (engine.isChecking()) {
             rowChecks.verifyOptions(sql, facts);
@@ -277,11 +286,44 @@ final class Recorder extends QueryBackend {
 
     /** Gives the connection what an earlier statement has left there. */
     void continueFrom(int settings, long lastRowId, long lastChangedRows) {
+        continueLazilyFrom(settings, lastRowId, lastChangedRows);
+        sendRowId();
+    }
+
+    /**
+     * Like {@link #continueFrom}, for a caller that compiles each statement just before it runs. Setting the last row id
+     * costs as much as a write, and few statements read it before an insert has replaced it.
+     */
+    void continueLazilyFrom(int settings, long lastRowId, long lastChangedRows) {
         engine.useSettings(settings);
-        if (lastRowId() != lastRowId) { // setting it costs ten times as much
-            engine.scratch.setLastRowId(lastRowId);
-        }
+        postponedRowId = lastRowId;
         changedRows = lastChangedRows;
+    }
+
+    @Override
+    public Compiled compile(StatementPool pool, String sql) throws SQLException {
+        if (postponedRowId != null && mayNeedRowId(pool.parse(sql))) {
+            sendRowId();
+        }
+        return super.compile(pool, sql);
+    }
+
+    /** The inserts of triggers and virtual tables would hide whether the statement itself has inserted a row. */
+    private boolean mayNeedRowId(ParsedSql sql) {
+        SchemaFacts facts = engine.schema.facts();
+        return facts.readsLastRowId()
+                || facts.hasTriggers()
+                || facts.hasVirtualTables()
+                || !(sql.isDml() || sql.kind() == ParsedSql.Kind.SELECT)
+                || sql.text().toLowerCase(Locale.ROOT).contains("last_insert_rowid");
+    }
+
+    private void sendRowId() {
+        long wanted = Objects.requireNonNull(postponedRowId);
+        postponedRowId = null;
+        if (lastRowId() != wanted) { // setting it costs ten times as much
+            engine.scratch.setLastRowId(wanted);
+        }
     }
 
     @Override
@@ -291,7 +333,7 @@ final class Recorder extends QueryBackend {
 
     @Override
     public long lastRowId() {
-        return engine.scratch.lastRowId();
+        return postponedRowId != null ? postponedRowId : engine.scratch.lastRowId();
     }
 
     /**

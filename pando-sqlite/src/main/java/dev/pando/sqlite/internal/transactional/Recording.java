@@ -35,7 +35,7 @@ public final class Recording {
         this.recorder = recorder;
         this.prepare = prepare;
         this.suspended = start;
-        recorder.continueFrom(start.settings, start.lastRowId, start.changedRows);
+        recorder.continueLazilyFrom(start.settings, start.lastRowId, start.changedRows);
     }
 
     public Backend backend() {
@@ -55,7 +55,7 @@ public final class Recording {
     public void resume() {
         prepare.run();
         recorder.replayAll();
-        recorder.continueFrom(suspended.settings, suspended.lastRowId, suspended.changedRows);
+        recorder.continueLazilyFrom(suspended.settings, suspended.lastRowId, suspended.changedRows);
     }
 
     /**

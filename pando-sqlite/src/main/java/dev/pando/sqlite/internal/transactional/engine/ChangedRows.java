@@ -169,6 +169,16 @@ public final class ChangedRows implements SQLiteUpdateListener {
         return tables.values();
     }
 
+    /** Returns whether the statement has inserted a row that has a row id. */
+    public boolean hasInsertedRowId() {
+        for (Table table : tables.values()) {
+            if (table.changes.contains(SQLiteUpdateListener.Type.INSERT) && table.rowIds.getCount() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the number of reported changes. SQLite reports none for a {@code DELETE} that empties a table at once. */
     public long count() {
         return count;

@@ -22,6 +22,7 @@ public record SchemaFacts(
         boolean hasOrFail,
         boolean hasStatistics,
         boolean hasTemporaryObjects,
+        boolean hasTriggers,
         boolean hasStaleStatistics,
         Map<String, Set<String>> virtualTables) {
     public static final String OBJECTS =
@@ -29,7 +30,8 @@ public record SchemaFacts(
 
     private static final String FLAGS = "SELECT max(sql LIKE '%deferred%'), max(sql LIKE '%last_insert_rowid%'),"
             + " max(sql LIKE '%fail%'), max(name GLOB 'sqlite_stat*'), max(db = 'temp' AND name NOT GLOB '"
-            + KeyTriggers.PREFIX + "*') FROM " + OBJECTS;
+            + KeyTriggers.PREFIX + "*'), max(type = 'trigger' AND name NOT GLOB '" + KeyTriggers.PREFIX + "*') FROM "
+            + OBJECTS;
 
     private static final String VIRTUAL_TABLES =
             "SELECT name, sql FROM " + OBJECTS + " WHERE type = 'table' AND rootpage = 0";
@@ -51,6 +53,7 @@ public record SchemaFacts(
                 row.getBoolean(3),
                 row.getBoolean(4),
                 row.getBoolean(5),
+                row.getBoolean(6),
                 isStale,
                 virtual);
         return link.query(FLAGS, facts).get(0);
