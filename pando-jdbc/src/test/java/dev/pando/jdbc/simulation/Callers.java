@@ -119,7 +119,7 @@ final class Callers {
         require(STATES.contains(state), "ExpectedError", state + " " + error);
         boolean isLostCommit = error.getMessage().contains("is rolled back, but");
         if (state.equals("08007") || state.equals("08003") || isLostCommit) {
-            require(scenarios.isClosed(), "CleanOrClosed", "the connection is open after " + error);
+            require(scenarios.isFailedConnectionClosed(), "CleanOrClosed", "the connection is open after " + error);
         }
         boolean reportsOutage = state.equals("08007") || (state.equals("08006") && !isLostCommit);
         require(!isCalm || !reportsOutage, "NoFalseOutage", "a healthy cluster has reported " + error);

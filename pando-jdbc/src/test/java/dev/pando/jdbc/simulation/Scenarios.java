@@ -35,6 +35,7 @@ final class Scenarios {
     private final long leaseNanos;
     private boolean hasStalled;
     private boolean wasAborted;
+    private boolean wasSecondClosed;
 
     Scenarios(
             DriverProcess process,
@@ -229,7 +230,12 @@ final class Scenarios {
                 Statement change = second.createStatement()) {
             long operation = oracle.newOperation();
             int topic = JournalOracle.CHANGE + version;
-            commit(operation, topic, () -> number(change, insert(operation, topic, "0")));
+            try {
+                commit(operation, topic, () -> number(change, insert(operation, topic, "0")));
+            } catch (SQLException e) {
+                wasSecondClosed = second.isClosed();
+                throw e;
+            }
         }
         think();
         long operation = oracle.newOperation();
@@ -261,7 +267,12 @@ final class Scenarios {
         }
     }
 
-    boolean isClosed() {
+    /** Returns whether the connection is closed on which the scenario has failed. */
+    boolean isFailedConnectionClosed() {
+        return wasSecondClosed || isClosed();
+    }
+
+    private boolean isClosed() {
         try {
             return db.isClosed();
         } catch (SQLException e) {

@@ -172,7 +172,11 @@ final class EditGuard {
     }
 
     private boolean hasForeignCommit() throws IOException {
-        return !isOwn(readCount()) && !isOwn(readCount()); // a commit can tear one reading
+        int count = readCount();
+        if (!isOwn(count)) {
+            count = readCount(); // a commit can tear one reading
+        }
+        return !isOwn(count);
     }
 
     private boolean hasForeignContent() throws IOException {
