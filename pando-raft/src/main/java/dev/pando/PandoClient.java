@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.backup.NewFile;
 import dev.pando.client.hosts.ClientConnector;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
@@ -9,6 +10,7 @@ import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -275,6 +277,17 @@ public interface PandoClient extends AutoCloseable {
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     Backup backup(OutputStream out) throws IOException;
+
+    /**
+     * Like {@link #backup(OutputStream)}, into a new file that only its owner can read. The backup is written to
+     * {@code FILE.part}, and gets its name once it is complete and on disk. A failed call deletes that partial file.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
+     * @since 0.8
+     */
+    default Backup backup(Path file) throws IOException {
+        return NewFile.write(Objects.requireNonNull(file, "file"), this::backup);
+    }
 
     /**
      * Returns the cluster's status, as seen by the member that this client is connected to.

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BackupCommandTest {
@@ -32,6 +35,14 @@ final class BackupCommandTest {
                         + " add the cluster's flags, such as --map and --access-file\n");
         assertThat(dir.resolve("b")).hasContent("a backup");
         assertThat(dir).isDirectoryNotContaining("glob:**.part");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX modes")
+    void onlyTheOwnerCanReadTheBackup() throws IOException {
+        assertThat(cli.run("backup", "--via", "a:1", file())).isZero();
+        assertThat(Files.getPosixFilePermissions(dir.resolve("b")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.pando.backup;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.storage.PrivateFiles;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
@@ -46,9 +47,7 @@ public final class ImportFiles implements AutoCloseable {
             throw new FileAlreadyExistsException(backup.toString(), null, "The backup needs a new file name.");
         }
         Path parent = Objects.requireNonNull(this.backup.getParent());
-        if (!Files.isDirectory(parent)) {
-            Files.createDirectories(parent);
-        }
+        PrivateFiles.createDirectories(parent);
         this.work = Files.createTempDirectory(parent, "pando-import-");
     }
 
@@ -151,7 +150,7 @@ public final class ImportFiles implements AutoCloseable {
 
     /** Writes a backup of a snapshot. The file appears only once it is complete. Returns its size. */
     public long writeBackup(ClusterId cluster, SnapshotPoint point, InputStream content) throws IOException {
-        Path unfinished = work.resolve("backup");
+        Path unfinished = PrivateFiles.createFile(work.resolve("backup"));
         try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
             new BackupWriter(new BufferedOutputStream(out), cluster, point, content).finish();
             out.getFD().sync();

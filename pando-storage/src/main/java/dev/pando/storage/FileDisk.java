@@ -24,7 +24,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Disk} backed by the real file system. Only this class and its helpers access files directly.
+ * A {@link Disk} backed by the real file system. Only this class and its helpers access files directly. Only
+ * their owner can access the files and directories that it creates.
  *
  * <p>Only Pando's own threads should write and sync; see {@link FileDiskFile} for the effect of interrupts.
  *
@@ -85,7 +86,7 @@ public final class FileDisk implements Disk {
         }
         for (Path folder : missing) {
             try {
-                Files.createDirectories(folder);
+                PrivateFiles.createDirectories(folder);
             } catch (IOException e) {
                 throw FileDiskFile.detectDiskFull(e, folder, 1);
             }
@@ -180,7 +181,7 @@ public final class FileDisk implements Disk {
         try {
             return fileOf(
                     path,
-                    FileChannel.open(
+                    PrivateFiles.open(
                             path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
             throw FileDiskFile.detectDiskFull(e, path, 1);

@@ -129,7 +129,7 @@ final class FileDiskLock implements Disk.Lock {
     }
 
     private FileDiskLockedFile openLockFile() throws IOException {
-        FileChannel channel = isShared ? FileChannel.open(file, READ) : FileChannel.open(file, CREATE, READ, WRITE);
+        FileChannel channel = isShared ? FileChannel.open(file, READ) : PrivateFiles.open(file, CREATE, READ, WRITE);
         return new FileDiskLockedFile(file, channel, isShared);
     }
 
@@ -151,7 +151,7 @@ final class FileDiskLock implements Disk.Lock {
         try {
             Files.deleteIfExists(ownerFile);
             FileDiskLockedFile created =
-                    new FileDiskLockedFile(ownerFile, FileChannel.open(ownerFile, CREATE_NEW, READ, WRITE), false);
+                    new FileDiskLockedFile(ownerFile, PrivateFiles.open(ownerFile, CREATE_NEW, READ, WRITE), false);
             owner = created;
             boolean unused = created.tryLock(); // fails only while another process probes; renew() retries
             FileDiskOwner.write(created.channel());

@@ -38,7 +38,7 @@ class FileDiskTest {
     void only_the_file_disk_touches_files() {
         ArchRuleDefinition.noClasses()
                 .that()
-                .haveNameNotMatching("dev\\.pando\\.storage\\.FileDisk.*")
+                .haveNameNotMatching("dev\\.pando\\.storage\\.(FileDisk.*|PrivateFiles)")
                 .and() // these handle the state machines' own directories, which are not on the member's disk
                 .haveNameNotMatching(".*\\.snapshot\\.(Checkpoint(Import|Reader|.Stamp)?|LocalFiles|SnapshotArchive)")
                 .should()

@@ -3,6 +3,7 @@ package dev.pando.cli.groups;
 import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.support.CommandException;
 import dev.pando.storage.FileDisk;
+import dev.pando.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,7 +41,9 @@ record BackupDirectory(Path path, List<String> groups) {
         }
         new FileDisk().createDirectories(path);
         // Saving the first group's file syncs the directory, which makes the marker durable too.
-        Files.write(marker(), groups);
+        if (!Files.exists(marker())) {
+            Files.write(PrivateFiles.createFile(marker()), groups);
+        }
     }
 
     void finish() throws IOException {

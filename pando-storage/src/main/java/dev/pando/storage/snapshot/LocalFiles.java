@@ -1,6 +1,7 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.storage.Disk;
+import dev.pando.storage.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -71,14 +72,11 @@ public final class LocalFiles {
         return String.valueOf(directory.getFileName()).startsWith(TEMPORARY_PREFIX);
     }
 
-    /** Creates an empty directory in place of whatever has its path. Returns its real path. */
+    /** Creates an empty, private directory in place of whatever has its path. Returns its real path. */
     public static Path makeEmpty(Path directory) throws IOException {
         delete(directory);
-        Path parent = Objects.requireNonNull(directory.getParent());
-        if (!Files.isDirectory(parent)) { // createDirectories may reject a symbolic link
-            Files.createDirectories(parent);
-        }
-        return Files.createDirectory(directory).toRealPath();
+        PrivateFiles.createDirectories(Objects.requireNonNull(directory.getParent()));
+        return PrivateFiles.createDirectory(directory).toRealPath();
     }
 
     /** Deletes a file or a tree, if it exists, without following symbolic links. */

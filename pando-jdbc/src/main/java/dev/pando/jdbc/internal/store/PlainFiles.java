@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.store;
 
 import dev.pando.sqlite.internal.files.DatabaseFiles;
+import dev.pando.storage.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -45,7 +46,7 @@ public final class PlainFiles {
         }
         Path scratch = Files.createTempDirectory(target.toAbsolutePath().getParent(), "pando-export-");
         try {
-            Path file = scratch.resolve(DatabaseFiles.DATA);
+            Path file = PrivateFiles.createFile(scratch.resolve(DatabaseFiles.DATA)); // SQLite keeps its mode
             snapshot.read(() -> {
                 copy(snapshot.connection(), file);
                 return true;
