@@ -29,7 +29,8 @@ public interface Host extends AutoCloseable {
 
     /**
      * Creates a group with its first member on this host. In a {@linkplain Fleet fleet}, only one caller succeeds.
-     * On standalone hosts, the same name started twice is two clusters.
+     * On standalone hosts, the same name started on two hosts is two clusters, unless the first has a member at the
+     * second host's address. The call then fails, as it does after a lost disk.
      *
      * @throws GroupExistsException if the fleet or this host has the group, or this standalone host has left it
      * @throws NoLeaderException if the fleet's metadata group has no quorum

@@ -2,6 +2,7 @@ package dev.pando.host.agent;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.GroupExistsException;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
@@ -10,6 +11,7 @@ import dev.pando.internal.loop.Async;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +93,35 @@ final class EmptyHosts {
         long leftNanos = startNanos + waitNanos() - async.loop().nanoTime();
         return async.after(Math.max(0, leftNanos))
                 .thenApply(done -> resources.mux().connectedHosts());
+    }
+
+    /** Fails if a connected host has a replica of the group whose roster lists this host's address. */
+    CompletableFuture<Void> checkUnlisted(String group) {
+        return Async.forAll(resources.mux().connectedHosts(), address -> listsThisHost(address, group))
+                .thenAccept(listing -> {
+                    Optional<String> first =
+                            listing.stream().flatMap(Optional::stream).findFirst();
+                    if (first.isPresent()) {
+                        throw listed(group, first.get());
+                    }
+                });
+    }
+
+    /** Completes with the address if the host there responds, and lists this one. */
+    private CompletableFuture<Optional<String>> listsThisHost(String address, String group) {
+        return hosts.within(async, resources.electionNanos())
+                .call(address, new Request.Inspect(List.of(group), ""))
+                .thenApply(inspection -> inspection.page().replicas().stream()
+                        .filter(replica -> replica.group().equals(group))
+                        .flatMap(replica -> replica.roster().stream())
+                        .anyMatch(entry -> entry.server().address().equals(resources.address())))
+                .handle((isListed, failure) -> failure == null && isListed ? Optional.of(address) : Optional.empty());
+    }
+
+    private GroupExistsException listed(String group, String address) {
+        return new GroupExistsException("Group '" + group + "' runs on " + address + ", and expects a member at "
+                + resources.address() + ", but this host has no replica of it. Check that the right disk is mounted."
+                + " If the data is lost, join the group instead.");
     }
 
     /** Like {@link #awaitCallers}, but returns only the hosts whose fleets list this one. */

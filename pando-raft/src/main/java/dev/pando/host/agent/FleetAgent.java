@@ -219,6 +219,11 @@ public final class FleetAgent implements Hosts {
         }
     }
 
+    /** Fails if this host is standalone, and another host runs the group with a member at this one's address. */
+    public CompletableFuture<Void> checkUnlisted(String group) {
+        return groupChanges.checkUnlisted(group);
+    }
+
     /**
      * Creates a group.
      *

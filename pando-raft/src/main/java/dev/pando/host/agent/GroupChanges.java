@@ -68,6 +68,21 @@ final class GroupChanges {
                 resources.hasFixedPort() && resources.directory().records().isEmpty();
     }
 
+    /** See {@link FleetAgent#checkUnlisted}. */
+    CompletableFuture<Void> checkUnlisted(String group) {
+        if (!enrolment.isStandalone()
+                || !resources.hasFixedPort()
+                || calls.host().view(group) != null) {
+            return completedFuture(null);
+        }
+        if (mayBeWiped) {
+            return requests.run(this::followClaimants).thenCompose(done -> checkUnlisted(group));
+        }
+        return resources.mux().connectedHosts().isEmpty()
+                ? completedFuture(null)
+                : requests.run(() -> emptyHosts.checkUnlisted(group));
+    }
+
     /** See {@link FleetAgent#start}. */
     CompletableFuture<LocalMember> start(String group, Function<ClusterId, CompletableFuture<LocalMember>> launch) {
         if (mayBeWiped && enrolment.isStandalone()) {

@@ -102,7 +102,10 @@ public final class HostRuntime {
     }
 
     public CompletableFuture<LocalMember> start(String group) {
-        return start(group, /* evenIfLeft= */ false);
+        return resources
+                .fleet
+                .checkUnlisted(GroupNames.check(group))
+                .thenCompose(done -> start(group, /* evenIfLeft= */ false));
     }
 
     /** @param evenIfLeft whether the caller knows that the group that an earlier replica left no longer exists */

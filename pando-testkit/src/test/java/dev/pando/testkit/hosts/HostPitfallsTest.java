@@ -164,6 +164,24 @@ final class HostPitfallsTest {
     }
 
     @Test
+    void aWipedHostCannotStartAGroupThatStillListsIt() {
+        s.grow("g");
+        a.crash();
+        s.hosts.histories().forEach(group -> group.history().damaged(a.machine()));
+        a.disk().wipe();
+        s.runFor(30_000);
+        s.restart(a);
+
+        assertThat(s.failureOf(a.runtime().start("g")))
+                .isInstanceOf(GroupExistsException.class)
+                .hasMessageContaining("expects a member at");
+        s.start(a, "other");
+        a.crash();
+        s.restart(a);
+        assertThat(s.failureOf(a.runtime().start("g"))).isInstanceOf(GroupExistsException.class);
+    }
+
+    @Test
     void oneNameStartedTwiceIsNotMixed() {
         s.start(a, "g");
         s.start(b, "g");
