@@ -6,7 +6,8 @@ import java.util.Objects;
  * Whether a member or a host can serve commands and reads now. See {@link Member#readiness} and {@link Host#readiness}.
  *
  * @param state {@link State#READY}, or the first of the other states that applies
- * @param reason a human-readable reason why the member is not ready, or empty if it is ready
+ * @param reason a human-readable reason why the member is not ready, or empty if it is ready. It can quote a command or
+ *     a row, unlike the {@link #summary}
  * @apiNote Application API.
  * @since 0.2
  */
@@ -22,6 +23,25 @@ public record Readiness(State state, String reason) {
     /** Returns whether the member can serve now. */
     public boolean isReady() {
         return state == State.READY;
+    }
+
+    /**
+     * Returns a fixed sentence for a member's state. It quotes no data, so it suits a probe that needs no credential.
+     *
+     * @since 0.8
+     */
+    public String summary() {
+        return switch (state) {
+            case READY -> "This member is ready.";
+            case STOPPED -> "The member is stopping or has stopped.";
+            case HALTED -> "A state machine has halted.";
+            case DISK_UNWRITABLE -> "This member's disk is full, or a write to it is stalled.";
+            case NO_QUORUM -> "This member cannot reach a leader that has a quorum.";
+            case RESTORING -> "This member is restoring its state machines.";
+            case CATCHING_UP -> "This member is catching up, or no other voter has confirmed its replayed results.";
+            case STUCK -> "A call into a state machine does not return, or its store stalls its writes.";
+            case INCOMPATIBLE -> "This release cannot use the stored rows.";
+        };
     }
 
     /** Whether a member is ready, or why it is not. Later versions may add states. */

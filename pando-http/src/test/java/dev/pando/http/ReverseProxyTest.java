@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.access.Policy;
 import dev.pando.service.Service;
+import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,6 +27,7 @@ final class ReverseProxyTest {
     private static final String QUERY = "/services/bank/queries/balance";
     private static final String OF_ANN = "{\"account\": \"ann\"}";
     private static final String APP = "https://app.example.com";
+    private static final String TOKEN = "0123456789abcdef";
 
     private final Member member =
             Bank.handlersOf(BANK).register(Raft.options()).ephemeral().start(":0");
@@ -52,6 +58,44 @@ final class ReverseProxyTest {
 
             assertThat(refused.status()).isEqualTo(403);
             assertThat(refused.text()).contains("--http-public-url", "allowedOrigins");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Forwarded", "X-Forwarded-For", "x-forwarded-proto", "X-Forwarded-Host", "X-Real-IP", "Via"})
+    void forwardedRequestNeedsATokenOrADeclaredProxy(String header) {
+        HttpOptions options = HttpServer.options().services(BANK);
+        try (HttpServer local = options.start(member, ":0");
+                HttpServer guarded = options.token(TOKEN).start(member, ":0")) {
+            Client.Response rejected = new Client(local).postJson(QUERY, OF_ANN, header, "proxy");
+            Client.Response withToken =
+                    new Client(guarded).postJson(QUERY, OF_ANN, header, "proxy", "Authorization", "Bearer " + TOKEN);
+
+            assertThat(rejected.status()).isEqualTo(403);
+            assertThat(rejected.text()).contains("A proxy has forwarded", "--http-token-file", "--http-public-url");
+            assertThat(new Client(local).get("/health/live", header, "proxy").status())
+                    .isEqualTo(200);
+            assertThat(withToken.status()).isEqualTo(200);
+            assertThat(client.postJson(QUERY, OF_ANN, header, "proxy").status()).isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mode audit", "grant anonymous read *"})
+    void policyThatAdmitsLocalCallersDoesNotAdmitAProxy(String rule, @TempDir Path dir) throws IOException {
+        String policy = rule + "\ntoken app sha256:" + Policy.sha256(TOKEN) + "\ngrant token:app read *\n";
+        Path accessFile = Files.writeString(dir.resolve("access"), policy);
+        try (Member withPolicy =
+                        Raft.options().ephemeral().accessFile(accessFile).start(":0");
+                HttpServer local = HttpServer.start(withPolicy, ":0")) {
+            Client caller = new Client(local);
+
+            assertThat(caller.get("/status").status()).isEqualTo(200);
+            assertThat(caller.get("/status", "Via", "1.1 proxy").status()).isEqualTo(403);
+            assertThat(caller.get("/status", "Via", "1.1 proxy", "Authorization", "Bearer " + TOKEN)
+                            .status())
+                    .isEqualTo(200);
         }
     }
 

@@ -93,7 +93,7 @@ final class ConsoleBehindProxyTest {
         try (Nginx nginx = new Nginx(dir);
                 ServedFleet fleet = new ServedFleet(Files.createDirectory(dir.resolve("hosts")), "a")) {
             fleet.host(0).start("orders");
-            nginx.start(URI.create(fleet.url()), /* passesHost= */ true);
+            nginx.start(URI.create(fleet.url()), /* passesHost= */ false);
             page.navigate(nginx.url());
 
             page.locator("#groups a", new Page.LocatorOptions().setHasText("orders"))

@@ -31,7 +31,7 @@ final class Nginx implements AutoCloseable {
         return "http://127.0.0.1:" + port + "/pando/";
     }
 
-    /** @param passesHost false for nginx's default, which replaces the Host header */
+    /** @param passesHost false for nginx's default, which replaces the Host header and adds no other */
     void start(URI server, boolean passesHost) throws IOException {
         String location = Files.readString(EXAMPLE).replace("127.0.0.1:8080", server.getAuthority());
         Files.writeString(directory.resolve("nginx.conf"), """
@@ -53,7 +53,7 @@ final class Nginx implements AutoCloseable {
                 }
             }
             """.formatted(
-                        port, passesHost ? location : location.replaceFirst("proxy_set_header Host .*", "")));
+                        port, passesHost ? location : location.replaceAll("proxy_set_header .*", "")));
         String program = Files.isExecutable(Path.of("/usr/sbin/nginx")) ? "/usr/sbin/nginx" : "nginx";
         process = new ProcessBuilder(program, "-p", directory.toString(), "-c", "nginx.conf", "-e", "stderr")
                 .redirectErrorStream(true)

@@ -98,7 +98,7 @@ public final class Authenticator {
      * Returns whether a caller without credentials needs an explicit grant. That holds even in the policy's {@code mode
      * audit}, which otherwise only logs denials.
      */
-    boolean expectsCredentials() {
+    public boolean expectsCredentials() {
         return certificates != null || tokens.isConfigured() || !isLoopback;
     }
 

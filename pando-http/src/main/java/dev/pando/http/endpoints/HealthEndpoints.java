@@ -1,6 +1,5 @@
 package dev.pando.http.endpoints;
 
-import dev.pando.AccessStatus;
 import dev.pando.Member;
 import dev.pando.Readiness;
 import dev.pando.http.json.Json;
@@ -29,27 +28,17 @@ final class HealthEndpoints {
         exchange.respond(Json.object().put("status", "live"));
     }
 
-    /** The endpoint needs no authentication, so it withholds the reasons that can name addresses or files. */
+    /** The endpoint needs no credential, so it withholds the reason, which can quote a command or a row. */
     private void ready(Exchange exchange) {
         Readiness readiness = member.readiness();
+        String detail = readiness.summary() + " See /status.";
         switch (readiness.state()) {
             case READY -> exchange.respond(Json.object().put("status", "ready"));
-            case STOPPED -> throw new ProblemException(Problem.CLOSED, "The member is stopping or has stopped.");
-            case HALTED -> throw new ProblemException(Problem.HALTED, detail(readiness, "A state machine has halted."));
-            case INCOMPATIBLE ->
-                throw new ProblemException(
-                        Problem.NOT_READY, detail(readiness, "This release cannot use the stored rows."));
-            case NO_QUORUM ->
-                throw new ProblemException(
-                        Problem.NO_LEADER, "This member cannot reach a leader that has a quorum. See /status.");
-            case DISK_UNWRITABLE, RESTORING, CATCHING_UP, STUCK ->
-                throw new ProblemException(Problem.NOT_READY, readiness.reason());
+            case STOPPED -> throw new ProblemException(Problem.CLOSED, readiness.summary());
+            case HALTED -> throw new ProblemException(Problem.HALTED, detail);
+            case NO_QUORUM -> throw new ProblemException(Problem.NO_LEADER, detail);
+            case DISK_UNWRITABLE, RESTORING, CATCHING_UP, STUCK, INCOMPATIBLE ->
+                throw new ProblemException(Problem.NOT_READY, detail);
         }
-    }
-
-    /** The cause can quote a command or a row, which an access policy protects. */
-    private String detail(Readiness readiness, String summary) {
-        boolean hasPolicy = member.status().access().mode() != AccessStatus.Mode.OFF;
-        return hasPolicy ? summary + " See /status." : readiness.reason();
     }
 }

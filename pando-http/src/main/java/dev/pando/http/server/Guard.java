@@ -24,7 +24,7 @@ import org.eclipse.jetty.server.Response;
 /**
  * Enforces the same-origin policy, and admits the senders that the {@link Authenticator} accepts. Requests by web
  * pages of undeclared origins are always rejected, including through DNS rebinding, and those pages cannot embed the web
- * console in a frame.
+ * console in a frame. A server that relies on loopback for its protection also rejects what an undeclared proxy forwards.
  */
 public final class Guard {
     /** Restricts the console to its own scripts and styles, and forbids traffic to other hosts. */
@@ -52,6 +52,14 @@ public final class Guard {
     private static final Pattern SCRIPT = Pattern.compile("/[a-z]+\\.js");
 
     private static final String PUBLIC_URL = "--http-public-url, pando.http.public-url or HttpOptions.publicUrl";
+
+    private static final String DECLARE_PROXY =
+            "Only if a reverse proxy authenticates every caller itself, declare its URL instead, with " + PUBLIC_URL
+                    + ".";
+
+    /** Matches the headers that a proxy adds to the requests that it forwards. */
+    private static final Pattern PROXY_HEADER =
+            Pattern.compile("forwarded|x-forwarded-.*|x-real-ip|via", Pattern.CASE_INSENSITIVE);
 
     private final Origins origins;
     private final CrossOrigin crossOrigin;
@@ -134,11 +142,26 @@ public final class Guard {
                     Problem.FOREIGN_PAGE,
                     "The Host header '" + ClientText.brief(name)
                             + "' is rejected to prevent DNS rebinding, because this"
-                            + " request has no authentication. Behind a reverse proxy, declare its URL with "
-                            + PUBLIC_URL + ". Otherwise, connect to localhost or an IP address, or "
-                            + authenticator.howToAddToken());
+                            + " request has no authentication. Connect to localhost or an IP address, or "
+                            + authenticator.howToAddToken() + " " + DECLARE_PROXY);
         }
         lastAcceptedHost = named;
+    }
+
+    /** Rejects a request that has reached a loopback address from elsewhere, unless the operator has declared that. */
+    private void checkNotForwarded(Request request) {
+        if (origins.publicUrl().isPresent()) {
+            return;
+        }
+        for (HttpField header : request.getHeaders()) {
+            if (PROXY_HEADER.matcher(header.getName()).matches()) {
+                throw new ProblemException(
+                        Problem.FOREIGN_PAGE,
+                        "A proxy has forwarded this request (header " + ClientText.brief(header.getName())
+                                + "), and this server admits only local callers without a token. To admit others, "
+                                + authenticator.howToAddToken() + " " + DECLARE_PROXY);
+            }
+        }
     }
 
     /** Returns whether a host without a port is an IP address or localhost. */
@@ -161,6 +184,9 @@ public final class Guard {
     Rights checkSender(Request request, Response response, Optional<String> group) {
         Authenticator.Presented presented = Authenticator.Presented.by(request);
         Rights rights = new Rights(authenticator, presented, group.orElse(ownGroup));
+        if (rights.isAnonymous() && !authenticator.expectsCredentials()) {
+            checkNotForwarded(request);
+        }
         if (rights.isAnonymous()
                 && presented.tls() == null
                 && rights.allows(Permission.onAnything(AccessRole.MONITOR))) {

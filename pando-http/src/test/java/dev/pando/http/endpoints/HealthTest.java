@@ -28,6 +28,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The probes of real members. */
 @Tag("real-clock")
@@ -116,7 +118,8 @@ class HealthTest {
 
                 assertThat(client.get("/health/live").status()).isEqualTo(200);
                 assertThat(problem(client))
-                        .containsExactly("/problems/not-ready", "This member is restoring its state machines.");
+                        .containsExactly(
+                                "/problems/not-ready", "This member is restoring its state machines. See /status.");
             } finally {
                 mayRestore.complete(null);
             }
@@ -176,6 +179,28 @@ class HealthTest {
             assertThat(new Client(server).get("/health/ready").status()).isEqualTo(200);
             assertThat(requests).hasValue(0);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Readiness.State.class, names = "READY", mode = EnumSource.Mode.EXCLUDE)
+    void aProbeNeverQuotesTheReason(Readiness.State state) {
+        Readiness readiness = new Readiness(state, "The card 4000 1234 is invalid.");
+        try (Member member = Raft.options().ephemeral().start(":0");
+                HttpServer server =
+                        HttpServer.options().token("0123456789abcdef").start(reporting(member, readiness), ":0")) {
+            Client.Response probe = new Client(server).get("/health/ready");
+
+            assertThat(probe.status()).isEqualTo(503);
+            assertThat(probe.text()).contains(readiness.summary()).doesNotContain("4000 1234");
+        }
+    }
+
+    private static Member reporting(Member member, Readiness readiness) {
+        return (Member) Proxy.newProxyInstance(
+                Member.class.getClassLoader(),
+                new Class<?>[] {Member.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("readiness") ? readiness : method.invoke(member, arguments));
     }
 
     /** Returns a wrapper that counts the requests for the leader's status, and overrides no default method. */

@@ -31,7 +31,7 @@ record MemberHealth(String status, Map<String, Object> details) {
         details.put("spareVoters", status.spareVoters());
         Readiness readiness = member.readiness();
         if (readiness.state() != Readiness.State.READY) {
-            details.put("trouble", readiness.reason());
+            details.put("trouble", readiness.summary()); // the application may show the details to every caller
         }
         String code =
                 switch (readiness.state()) {

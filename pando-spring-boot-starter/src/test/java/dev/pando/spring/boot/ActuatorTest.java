@@ -108,7 +108,8 @@ final class ActuatorTest {
             application().withBean(Member.class, () -> unready).run(context -> assertThat(health(context, "pando"))
                     .hasFieldOrPropertyWithValue("status.code", expected)
                     .extracting("details", InstanceOfAssertFactories.MAP)
-                    .containsEntry("trouble", "The reason."));
+                    .containsEntry("trouble", unready.readiness().summary())
+                    .doesNotContainValue("The reason."));
         }
     }
 }
