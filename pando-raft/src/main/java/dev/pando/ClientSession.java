@@ -52,8 +52,8 @@ public interface ClientSession {
      *
      * <p>A rejected append does not use up its number.
      *
-     * @param payloads 1 to {@link #REMEMBERED} payloads of at most {@link RaftOptions#maxEntryBytes} each; must not be
-     *     modified until the future completes
+     * @param payloads 1 to {@link #REMEMBERED} payloads of at most {@link RaftOptions#maxEntryBytes} each, which this method
+     *     copies
      * @return a future of each payload's position in the log. It fails with:
      *     <ul>
      *       <li>{@link EntryTooLargeException} if any payload is too large; none is appended

@@ -167,8 +167,7 @@ public interface Codec<T> {
     /**
      * Returns a codec that exposes the bytes in the log without copying them, for state machines that read only the
      * parts of a command that they need. A state machine may keep the buffer, but that retains the memory of all
-     * entries that arrived with it; a copy does not. A submitted buffer that spans a whole array is not copied either,
-     * so that array must not be modified.
+     * entries that arrived with it; a copy does not.
      */
     static Codec<ByteBuffer> buffers() {
         return new Codec<>() {
@@ -194,7 +193,7 @@ public interface Codec<T> {
         };
     }
 
-    /** Returns a codec that passes byte arrays through without copying them. The arrays must not be modified. */
+    /** Returns a codec that passes byte arrays through unchanged. */
     static Codec<byte[]> bytes() {
         return new Codec<>() {
             @Override

@@ -50,8 +50,7 @@ public interface Log {
     /**
      * Appends a payload and waits until it is committed.
      *
-     * @param payload 0 to {@link RaftOptions#maxEntryBytes} bytes. Must not be modified until this method returns, or
-     *     ever if the outcome is unknown, because it may still be sent
+     * @param payload 0 to {@link RaftOptions#maxEntryBytes} bytes, which this method copies
      * @throws EntryTooLargeException if the payload is too large; it was not appended
      * @throws OutcomeUnknownException if, after the payload was sent, no response arrives within
      *     {@link RaftOptions#appendTimeout}, the member is closed, or the thread is interrupted (its interrupt status
@@ -80,8 +79,7 @@ public interface Log {
      * <p>If more than {@link RaftOptions#maxPendingBytes} are pending, the future fails immediately with
      * {@link OverloadedException}. The blocking methods wait for capacity instead.
      *
-     * @param payload must not be modified until the future completes, or ever if the outcome is unknown or the caller
-     *     completed or cancelled the future, because it may still be sent
+     * @param payload copied before this method returns
      */
     CompletableFuture<Appended> appendAsync(byte[] payload);
 
@@ -129,6 +127,9 @@ public interface Log {
     /**
      * Asynchronous form of {@link #compact}. The future completes on one of the member's threads, so dependent actions
      * must not block.
+     *
+     * @param events as for {@link #compact}. A collection is copied, with its arrays, before this method returns. To
+     *     avoid that copy for a large state, pass an iterable that is not a collection
      */
     CompletableFuture<Void> compactAsync(long until, Iterable<byte[]> events);
 

@@ -5,6 +5,7 @@ import dev.pando.MachineType;
 import dev.pando.Queries;
 import dev.pando.QueryType;
 import dev.pando.client.request.ClientQuery;
+import dev.pando.internal.argument.Payloads;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.command.QueryFailures;
@@ -114,7 +115,8 @@ class RemoteQueries<Q, A> implements Queries<Q, A> {
 
     private byte[] encode(Q query) {
         try {
-            return Objects.requireNonNull(type.commands().encode(query), "The codec returned no bytes for the query.");
+            byte[] encoded = type.commands().encode(query);
+            return Payloads.copyOf(Objects.requireNonNull(encoded, "The codec returned no bytes for the query."));
         } catch (Throwable thrown) {
             throw QueryFailures.forCaller("Encoding a query of state " + type, thrown);
         }

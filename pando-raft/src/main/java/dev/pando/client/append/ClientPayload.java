@@ -1,6 +1,7 @@
 package dev.pando.client.append;
 
 import dev.pando.Appended;
+import dev.pando.internal.argument.Payloads;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,7 @@ public final class ClientPayload extends ClientAppend {
     private final CompletableFuture<Appended> result;
 
     private ClientPayload(byte[] payload, boolean isPrivate, CompletableFuture<Appended> result) {
-        super(payload, isPrivate);
+        super(Payloads.copyOf(payload), isPrivate);
         this.result = result;
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.internal.command;
 
 import dev.pando.MachineType;
+import dev.pando.internal.argument.Payloads;
 import dev.pando.internal.format.RejectionMarks;
 import java.util.Objects;
 
@@ -16,7 +17,7 @@ public final class Commands {
                     + "' returned null for a " + command.getClass().getName()
                     + ". Make encode() return the encoded bytes.");
         }
-        return encoded;
+        return Payloads.copyOf(encoded); // a codec may return the caller's array
     }
 
     /** Returns the message for a command that the cluster's protocol level does not allow yet. */

@@ -10,6 +10,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.Queries;
 import dev.pando.QueryType;
 import dev.pando.RaftException;
+import dev.pando.internal.argument.Payloads;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.command.CommandOutcome;
@@ -76,7 +77,7 @@ final class LocalClientSession implements ClientSession {
     @Override
     public CompletableFuture<List<Appended>> append(long firstNumber, List<byte[]> payloads) {
         checkPayloads(firstNumber, payloads);
-        return sessions.submit(new ProxiedAppend(session, opened, firstNumber, null, List.copyOf(payloads)))
+        return sessions.submit(new ProxiedAppend(session, opened, firstNumber, null, Payloads.copyOfAll(payloads)))
                 .thenApply(
                         outcomes -> outcomes.stream().map(Appended.class::cast).toList());
     }
@@ -84,7 +85,7 @@ final class LocalClientSession implements ClientSession {
     @Override
     public CompletableFuture<Boolean> isReused(long firstNumber, List<byte[]> payloads) {
         checkPayloads(firstNumber, payloads);
-        return sessions.isReused(new ReuseCheck.Request(session, opened, firstNumber, 0, List.copyOf(payloads)));
+        return sessions.isReused(new ReuseCheck.Request(session, opened, firstNumber, 0, Payloads.copyOfAll(payloads)));
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.CompactionIndex;
+import dev.pando.internal.argument.Payloads;
 import dev.pando.internal.argument.StartIndex;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.BufferedListener;
@@ -41,7 +42,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -388,7 +389,7 @@ public final class LocalLog implements Log {
     @Override
     public void compact(long until, Iterable<byte[]> events) {
         loops.snapshotsGuard.check();
-        awaitCompaction(compactAsync(until, events));
+        awaitCompaction(beginCompaction(until, events));
     }
 
     static void awaitCompaction(CompletableFuture<Void> compaction) {
@@ -404,10 +405,22 @@ public final class LocalLog implements Log {
 
     @Override
     public CompletableFuture<Void> compactAsync(long until, Iterable<byte[]> events) {
-        long lastIndex = CompactionIndex.of(until);
-        if (Objects.requireNonNull(events, "events") instanceof List<byte[]> list) { // others may be single-use
-            list.forEach(event -> Objects.requireNonNull(event, "an element of events"));
+        if (events instanceof Collection<byte[]> collection) { // any other iterable may compute its events lazily
+            checkEvents(events);
+            return beginCompaction(until, Payloads.copyOfAll(collection));
         }
+        return beginCompaction(until, events);
+    }
+
+    private static void checkEvents(Iterable<byte[]> events) {
+        if (Objects.requireNonNull(events, "events") instanceof Collection<byte[]> all) { // others may be single-use
+            all.forEach(event -> Objects.requireNonNull(event, "an element of events"));
+        }
+    }
+
+    private CompletableFuture<Void> beginCompaction(long until, Iterable<byte[]> events) {
+        long lastIndex = CompactionIndex.of(until);
+        checkEvents(events);
         checkNoStateMachines();
         CompletableFuture<Void> done = loops.snapshotsGuard.newFuture();
         synchronized (lock) {
@@ -423,12 +436,7 @@ public final class LocalLog implements Log {
                 compactions.removeIf(compaction -> compaction == done);
             }
         });
-        // The caller may reuse its list at once. Other iterables may compute their events lazily, so they are not
-        // copied.
-        Iterable<byte[]> stable = events instanceof ArrayList<byte[]> || events instanceof LinkedList<byte[]>
-                ? new ArrayList<>((List<byte[]>) events)
-                : events;
-        node.loop().execute(() -> components.compactor.begin(lastIndex, stable, done));
+        node.loop().execute(() -> components.compactor.begin(lastIndex, events, done));
         return done;
     }
 

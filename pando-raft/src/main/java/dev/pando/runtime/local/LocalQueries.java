@@ -5,6 +5,7 @@ import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.Queries;
 import dev.pando.RaftException;
+import dev.pando.internal.argument.Payloads;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Reads;
@@ -121,7 +122,7 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
 
     private MachineQuery<Q> request(Q query, OptionalLong waitUntilNanos) {
         Objects.requireNonNull(query, "The query must not be null.");
-        return new MachineQuery<>(id, isTyped, query, waitUntilNanos);
+        return new MachineQuery<>(id, isTyped, Payloads.copyOfQuery(query), waitUntilNanos);
     }
 
     /** Returns the index that a read at this consistency must see. */
