@@ -54,7 +54,7 @@ public interface LogStore extends AutoCloseable {
     /**
      * Allocates the reserved disk space for the entries that a cluster needs to recover from a full disk. The log
      * writer calls this when it has been idle for a while, since another process may fill the disk before the next
-     * write.
+     * write. A sole voter's store also records that its last write is durable, which no later write may ever show.
      *
      * @throws StorageException if it failed; the store is then unusable
      */

@@ -216,8 +216,25 @@ public final class SegmentedLog implements LogStore {
         checkUsable();
         try {
             writer.settle();
+            if (isOnlyCopy()) {
+                recordDurableEnd();
+            }
         } catch (IOException | RuntimeException | Error e) {
             throw fail(e);
+        }
+    }
+
+    /** Returns whether the cluster has one voter, so that no peer could supply an entry that this log drops. */
+    private boolean isOnlyCopy() {
+        Map.@Nullable Entry<Long, LogEntry> latest = writer.configurations().lastEntry();
+        return latest != null
+                && Configuration.decode(latest.getValue().payload()).voters().size() == 1;
+    }
+
+    /** Records in the vote file how far the log is durable, so that corruption of the last write cannot look torn. */
+    private void recordDurableEnd() throws IOException {
+        if (!vote.log().equals(writer.durable())) {
+            vote.renew(writer.durable());
         }
     }
 
@@ -347,8 +364,8 @@ public final class SegmentedLog implements LogStore {
         }
         closed = true;
         try (vote) {
-            if (failure == null && !vote.log().equals(writer.durable())) {
-                vote.renew(writer.durable());
+            if (failure == null) {
+                recordDurableEnd();
             }
         } finally {
             snapshots.close();
