@@ -176,29 +176,31 @@ public final class RaftOptions {
     }
 
     /**
-     * Starts the first member of a new cluster from a backup. The log keeps its indexes. Members of the original
-     * cluster do not belong to the new one; add members by joining them.
+     * Starts the first member of a new cluster from a backup. Members of the original cluster do not belong to the new
+     * one; add members by joining them.
+     *
+     * <p>The new cluster skips terms, and with state machines also indexes, so that its fencing tokens and versions are
+     * higher than all that the original has issued. The backup's own entries keep their indexes: they are applied to
+     * temporary instances of the registered state machines, and replaced by a snapshot. A raw log keeps its entries,
+     * and continues with the next index.
      *
      * @param listen the address to listen on, as for {@link #start}
      * @param backup a file written by {@link PandoClient#backup}; it is read in full before anything is written
      * @throws StartException if the address is unusable
-     * @throws InvalidDataException if the file is not a backup, is corrupt or is truncated, or if the data directory
-     *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
+     * @throws InvalidDataException if the file is not a backup, is corrupt or is truncated, if a state machine is not
+     *     registered or fails, or if the data directory already holds a member or is unusable. If writing to the
+     *     directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
         return restore(listen, backup, 0);
     }
 
     /**
-     * Like {@link #restore(String, Path)}, but skips indexes after the backup's last one. Fencing tokens and map
-     * versions are indexes, so the new cluster would otherwise reissue those that the original issued after the backup.
-     * The backup's own entries keep their indexes: they are applied to temporary instances of the registered state
-     * machines, and replaced by a snapshot.
+     * Like {@link #restore(String, Path)}, but skips at least this many indexes, also in a raw log or after an import.
      *
-     * @param advanceIndexBy the number of indexes to skip, from 0 to 10<sup>15</sup>. Choose more than the original
-     *     cluster can have written since the backup, such as 1,000,000,000; the cost does not depend on it
-     * @throws InvalidDataException also if a state machine is not registered or fails, or if the backup has raw entries
-     *     after its snapshot, because a log cannot have a gap
+     * @param advanceIndexBy the least number of indexes to skip, up to 10<sup>15</sup>; 0 makes no request
+     * @throws InvalidDataException also if indexes are requested and the backup has raw entries after its snapshot,
+     *     because a log cannot have a gap
      */
     public Member restore(String listen, Path backup, long advanceIndexBy) {
         return MemberLauncher.restore(this, listen, Objects.requireNonNull(backup, "backup"), advanceIndexBy);

@@ -182,8 +182,8 @@ public interface StateMachine<C, R> {
     default void onDeadline(CommandContext context) {}
 
     /**
-     * Called once when a {@linkplain RaftOptions#restore(String, java.nio.file.Path, long) restore} skips indexes,
-     * after the backup's last command. The resulting state becomes the new cluster's first snapshot. A state machine
+     * Called once when a {@linkplain RaftOptions#restore(String, java.nio.file.Path) restore} or recovery skips
+     * indexes, after the last command. The resulting state becomes the new cluster's first snapshot. A state machine
      * that lets callers resume from an index should reject indexes below this one from now on: such a caller may have
      * seen changes that the backup lacks. Not called for a backup of a cluster at protocol level 1.
      *

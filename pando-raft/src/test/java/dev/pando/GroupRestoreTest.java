@@ -132,7 +132,7 @@ final class GroupRestoreTest {
             assertThatIllegalArgumentException().isThrownBy(() -> groups.restore(Map.of("a", backup), 1, -1));
             assertThatThrownBy(() -> groups.restore(Map.of("raw", backup), 1, 0))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("The host's options for the group do not fit the backup.");
+                    .hasMessageContaining("it uses the state machine 'words'");
 
             assertThat(host.groups()).isEmpty();
             assertThat(namesIn("replicas")).containsExactly("1-_fleet");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster of state machines is backed up and restored, with and without advancing its index. */
 @Tag("real-clock")
@@ -116,8 +116,8 @@ final class MachineBackupTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, false", "1000000000, false", "0, true", "1000000000, true"})
-    void stateSessionsSkipsAndCatalogSurvive(long advanceBy, boolean customStores) throws IOException {
+    @ValueSource(booleans = {false, true})
+    void stateSessionsSkipsAndCatalogSurvive(boolean customStores) throws IOException {
         hasCustomStores = customStores;
         Member old = keep(options("old").start(LISTEN));
         ClientSession session = old.openClientSession(Duration.ofHours(1)).join();
@@ -129,7 +129,7 @@ final class MachineBackupTest {
         Backup backup = backUp(old);
         assertThat(backup.snapshotIndex()).isBetween(skipped, token - 2);
 
-        Member restored = keep(options("new").restore(LISTEN, file(), advanceBy));
+        Member restored = keep(options("new").restore(LISTEN, file()));
         assertThat(restored.machine(TOKENS).read("")).isEqualTo(token);
         ClientSession continued = restored.clientSession(session.id());
         assertThat(continued.machine(WordCount.TYPE, 1).submit("word")).isEqualTo(1);
@@ -143,7 +143,7 @@ final class MachineBackupTest {
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining("tokens");
         long next = restored.machine(TOKENS).submit("");
-        assertThat(next - advanceBy).isBetween(token + 1, token + 100);
+        assertThat(next).isGreaterThan(token + 1_000_000_000);
 
         restored.close();
         Member resumed = keep(options("new").resume(LISTEN));
@@ -168,10 +168,9 @@ final class MachineBackupTest {
         backUp(old);
         assertThatThrownBy(() -> wordsOnly("new").restore(LISTEN, file()))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageStartingWith(
-                        "The backup was restored into " + dir.resolve("new") + ", but the options do not"
-                                + " fit it. Correct them, then resume the member instead of restoring again.");
-        assertThat(keep(options("new").resume(LISTEN)).machine(TOKENS).read("")).isEqualTo(token);
+                .hasMessageContaining("it uses the state machine 'tokens'. Register the same state machines");
+        Member restored = keep(options("new").restore(LISTEN, file()));
+        assertThat(restored.machine(TOKENS).read("")).isEqualTo(token);
     }
 
     @Test

@@ -276,10 +276,10 @@ final class SnapshotBackupTest {
             client.backup(covered);
             Member restored = keep(options("new").restore(LISTEN, save(covered), 1_000));
             long next = restored.log().append("next".getBytes(UTF_8)).index();
+            long first = restored.log().firstIndex();
+            assertThat(first).isGreaterThan(snapshotIndex + 1_000);
             assertReplays(
-                    restored.log().listenFromSnapshot(),
-                    snapshotIndex + 1_000,
-                    take(restored.log().listen(snapshotIndex + 1_001), next));
+                    restored.log().listenFromSnapshot(), first - 1, take(restored.log().listen(first), next));
 
             long raw = append(member, 1);
             ByteArrayOutputStream uncovered = new ByteArrayOutputStream();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code pando recover --advance-index} on real data, without the flags that register the recipes. */
+/** Runs {@code pando recover} on real data, without the flags that register the recipes. */
 @Tag("real-clock")
 @Tag("extended")
 final class AdvancedRecoveryTest {
@@ -69,17 +69,17 @@ final class AdvancedRecoveryTest {
     }
 
     @Test
-    void planNamesTheRecipesThatNeedTheOptionAndTheOptionRaisesTheirTokens() {
+    void planNamesTheRecipesWhoseTokensTheRecoveryRaises() {
         String address = ports.address();
         try (Member member = RECIPES.dataDir(data()).start(address)) {
             ReplicatedMap.of(member, "data").put("key", new byte[1]);
         }
 
         assertThat(recover()).isZero();
-        assertThat(cli.out()).contains("tokens of 'data', 'locks' are log indexes", "add --advance-index 1000000000");
+        assertThat(cli.out()).contains("skips indexes, so that the new versions and fencing tokens of 'data', 'locks'");
         assertThat(recover("--json", ADVANCE_FLAG)).isZero();
         assertThat(cli.out()).contains("\"needAdvance\":[\"data\",\"locks\"],\"advanceIndexBy\":1000000000");
-        assertThat(recover(ADVANCE_FLAG, "--give-up-old", "--yes")).isZero();
+        assertThat(recover("--give-up-old", "--yes")).isZero();
 
         try (Member member = RECIPES.dataDir(data()).resume(address)) {
             assertKeepsTheDataAndIssuesHighTokens(member);
@@ -87,7 +87,7 @@ final class AdvancedRecoveryTest {
     }
 
     @Test
-    void planForACounterDoesNotAskForTheOption() {
+    void planForACounterSkipsNoIndexes() {
         try (Member member = ReplicatedCounter.register(Raft.options(), "ids")
                 .dataDir(data())
                 .start(":0")) {
@@ -96,7 +96,7 @@ final class AdvancedRecoveryTest {
 
         assertThat(recover()).isZero();
 
-        assertThat(cli.out()).doesNotContain("advance");
+        assertThat(cli.out()).doesNotContain("skips");
     }
 
     @Test
@@ -124,10 +124,10 @@ final class AdvancedRecoveryTest {
         }
 
         assertThat(recover("--lost", lost)).isZero();
-        assertThat(cli.out()).contains("add --advance-index");
-        assertThat(recover("--lost", lost, ADVANCE_FLAG, "--give-up-old", "--yes"))
-                .isZero();
-        assertThat(cli.out()).contains("skips 1000000000 indexes", "the others skip no index");
+        assertThat(cli.out()).contains("skips indexes");
+        assertThat(recover("--lost", lost, ADVANCE_FLAG)).isZero();
+        assertThat(cli.out()).contains("skips at least 1000000000 indexes", "the others skip no index");
+        assertThat(recover("--lost", lost, "--give-up-old", "--yes")).isZero();
         assertThat(recover("--lost", lost, ADVANCE_FLAG)).isZero();
         assertThat(cli.out()).contains("use --group NAME instead of --lost");
 

@@ -52,7 +52,7 @@ final class RestoreBackupTest {
                 Stream.concat(Stream.concat(start, restore), Stream.of(options)).toArray(String[]::new));
 
         assertThat(code).isEqualTo(1);
-        assertThat(cli.err()).contains(file() + " cannot be restored with an advanced index, because " + reason);
+        assertThat(cli.err()).contains(file() + " cannot be restored, because " + reason);
         try (Stream<Path> left = Files.list(data)) {
             assertThat(left.map(path -> path.getFileName().toString())).isSubsetOf("lock");
         }
@@ -79,7 +79,7 @@ final class RestoreBackupTest {
                 Raft.options(),
                 member -> index[0] = member.log().append(new byte[1]).index());
 
-        assertRejected("entry " + index[0] + " is a raw entry, and a log cannot have a gap after it. Continue"
+        assertRejected("entry " + index[0] + " is a raw entry, and the index cannot be advanced after one. Continue"
                 + " without advancing the index. To advance it then, cover the whole log with Log.compact, make a new"
                 + " backup, and restore that.");
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CompactedException;
+import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
@@ -35,12 +36,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The recipes of a cluster that went on after its backup, and of a cluster restored with an advanced index. */
+/** The recipes of a cluster that went on after its backup, and of the cluster that replaces it. */
 @Tag("real-clock")
 @Tag("extended")
 final class AdvancedRestoreTest {
     private static final String LISTEN = "127.0.0.1:0";
-    private static final long ADVANCE = 1_000_000_000_000L;
     private static final Duration LONG = Duration.ofMinutes(1);
 
     private static final MachineType<String, String> CANARY =
@@ -109,7 +109,11 @@ final class AdvancedRestoreTest {
     }
 
     private Member restore() {
-        return keep(options("new").restore(LISTEN, dir.resolve("backup"), ADVANCE));
+        return restore("new");
+    }
+
+    private Member restore(String name) {
+        return keep(options(name).restore(LISTEN, dir.resolve("backup")));
     }
 
     /** Has every recipe issue each kind of token or version once, and releases what it took. */
@@ -183,6 +187,50 @@ final class AdvancedRestoreTest {
     }
 
     @Test
+    void secondRestoreOfOneBackupRepeatsNoTokenOfTheFirst() throws Exception {
+        Member old = keep(options("old").start(LISTEN));
+        issueTokens(old);
+        backUp(old);
+        old.close();
+        Member first = restore("first");
+        long highest = Collections.max(issueTokens(first));
+        first.close();
+
+        Member second = restore("second");
+
+        assertThat(Collections.min(issueTokens(second))).isGreaterThan(highest);
+    }
+
+    @Test
+    void restoredLeaderHasAHigherTermThanTheOldClustersLaterLeaders() throws Exception {
+        try (Member old = options("old").start(LISTEN)) {
+            backUp(old);
+        }
+        long term = 0;
+        for (int restart = 0; restart < 5; restart++) {
+            try (Member old = options("old").resume(LISTEN)) {
+                ReplicatedMap.of(old, "map").put("key", bytes("lost"));
+                term = old.status().term();
+            }
+        }
+
+        assertThat(restore().status().term()).isGreaterThan(term);
+    }
+
+    @Test
+    void recoveryWithoutTheRecipesIsRejected() throws Exception {
+        Member old = keep(options("old").start(LISTEN));
+        issueTokens(old);
+        old.close();
+
+        try (Recovery recovery = Raft.options().dataDir(dir.resolve("old")).recovery()) {
+            assertThatExceptionOfType(InvalidDataException.class)
+                    .isThrownBy(recovery::run)
+                    .withMessageContaining("Register the same state machines");
+        }
+    }
+
+    @Test
     void recoveryAdvancesTheIndexAsARestoreDoes() throws Exception {
         Member old = keep(options("old").start(LISTEN));
         issueTokens(old);
@@ -191,13 +239,13 @@ final class AdvancedRestoreTest {
         old.close();
 
         try (Recovery recovery = options("old").recovery()) {
-            recovery.advanceIndexBy(ADVANCE);
             recovery.run();
         }
 
         Member recovered = keep(options("old").resume(LISTEN));
         assertThat(ReplicatedMap.of(recovered, "map").get("key")).isPresent();
-        assertThat(Collections.min(issueTokens(recovered))).isGreaterThan(highest + ADVANCE);
+        assertThat(Collections.min(issueTokens(recovered))).isGreaterThan(highest + 1_000_000_000);
+        assertThat(recovered.status().term()).isGreaterThan(1_000_000_000);
     }
 
     /** @param before what the map had been used for when the backup was made */

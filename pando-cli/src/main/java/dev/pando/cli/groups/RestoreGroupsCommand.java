@@ -47,8 +47,8 @@ final class RestoreGroupsCommand extends GroupsSubcommand {
     @Option(
             names = "--advance-index",
             paramLabel = "N",
-            description = "Skip N indexes after each backup's last one, so that fencing tokens and map versions never"
-                    + " fall. Choose more than the group can have written since the backup, such as 1000000000.")
+            description = "Skip at least N indexes, also in a raw log. With state machines, a restore skips enough"
+                    + " indexes by itself.")
     private long advanceIndexBy;
 
     @Option(

@@ -17,9 +17,8 @@ public final class RestoreOptions {
     @Option(
             names = "--advance-index",
             paramLabel = "N",
-            description = "With --restore: skip N indexes after the backup's last one, so that fencing tokens and"
-                    + " map versions never fall. Choose more than the original cluster can have written since"
-                    + " the backup, such as 1000000000.")
+            description = "With --restore: skip at least N indexes, also in a raw log. With state machines, a restore"
+                    + " skips enough indexes by itself.")
     private @Nullable Long advanceIndexBy;
 
     @Nullable Path backup() {

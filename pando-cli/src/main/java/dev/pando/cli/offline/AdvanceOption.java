@@ -7,27 +7,24 @@ import dev.pando.Recovery;
 import dev.pando.cli.support.Recipe;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.offline.HostRecovery;
 import dev.pando.runtime.offline.LocalRecovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The option {@code --advance-index} of {@code pando recover}, and what the plan says about it. */
 final class AdvanceOption {
-    /** The recipes whose versions or tokens are log indexes. */
-    private static final Set<String> INDEX_KINDS = Set.of(Recipe.MAP.kind, Recipe.LOCKS.kind, Recipe.QUEUE.kind);
-
     private static final int MAX_NAMES = 5;
 
     @Option(
             names = "--advance-index",
             paramLabel = "N",
-            description = "Skip N indexes after the last one, so that fencing tokens and map versions never fall."
-                    + " Choose more than the old cluster can have written since, such as 1000000000.")
+            description = "Skip at least N indexes, also in a raw log. With a map, lock table or queue, a recovery"
+                    + " skips enough indexes by itself.")
     private long indexes;
 
     boolean isGiven() {
@@ -40,12 +37,12 @@ final class AdvanceOption {
 
     /** Registers the recipes that the data lists, so that the command needs no {@code --map} or {@code --locks}. */
     void applyTo(Recovery recovery) {
-        if (!isGiven()) {
-            return;
+        if (isGiven()) {
+            recovery.advanceIndexBy(indexes);
         }
-        recovery.advanceIndexBy(indexes);
         if (recovery instanceof LocalRecovery local) {
-            local.useMachinesOf(recipesOf(local.machines()));
+            RaftOptions recipes = local.skipsIndexes() ? recipesOf(local.machines()) : Raft.options();
+            local.prepareAdvance(recipes, System.currentTimeMillis());
         }
     }
 
@@ -63,23 +60,20 @@ final class AdvanceOption {
     /** Returns the plan's lines for the data of one member. */
     List<String> explain(List<CatalogEntry> machines) {
         if (isGiven()) {
-            return List.of("skips " + indexes + " indexes, so that new versions and fencing tokens are higher than"
-                    + " those of the lost entries");
+            return List.of("skips at least " + indexes + " indexes, so that new versions and fencing tokens are higher"
+                    + " than those of the lost entries");
         }
         List<String> names = needAdvance(machines);
+        if (!names.isEmpty()) {
+            return List.of("skips indexes, so that the new versions and fencing tokens of " + listOf(names)
+                    + " are higher than those of the lost entries");
+        }
         boolean hasOwnMachines = machines.stream()
                 .anyMatch(machine ->
                         !machine.isRetired() && Recipe.ofKind(machine.kind()).isEmpty());
-        String remedy = hasOwnMachines
-                ? "recover from the application, with Recovery.advanceIndexBy"
-                : "add --advance-index 1000000000";
-        if (!names.isEmpty()) {
-            return List.of("the versions and fencing tokens of " + listOf(names) + " are log indexes, and those of the"
-                    + " lost entries would be issued again: " + remedy);
-        }
         return hasOwnMachines
                 ? List.of("the indexes of the lost entries would be used again; if your application uses them as"
-                        + " versions or fencing tokens, " + remedy)
+                        + " versions or fencing tokens, recover from the application, with RaftOptions.recovery")
                 : List.of();
     }
 
@@ -109,7 +103,7 @@ final class AdvanceOption {
 
     private static List<String> needAdvance(List<CatalogEntry> machines) {
         return machines.stream()
-                .filter(machine -> !machine.isRetired() && INDEX_KINDS.contains(machine.kind()))
+                .filter(MachineKinds::issuesIndexes)
                 .map(CatalogEntry::name)
                 .distinct()
                 .toList();

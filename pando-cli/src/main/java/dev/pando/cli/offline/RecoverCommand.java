@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
             "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, givenUp (each with id"
                     + " and address), displacedBy (a cluster to which this member gave way, or null), diverged"
                     + " (names of state machines), witness (whether the data is a witness's), needAdvance (names of"
-                    + " state machines whose versions or tokens need --advance-index), advanceIndexBy, recovered"
+                    + " state machines whose versions or tokens are log indexes), advanceIndexBy, recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"
                     + " without --yes.",
             "Given a stopped host's directory and --lost, recovers every group that has no majority without those"

@@ -15,6 +15,7 @@ import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.transport.Address;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
@@ -148,7 +149,7 @@ record ReplicaOperations(HostRuntime host, Uploads uploads) {
         String group = request.group();
         return uploads.use(request.id(), "The backup of group '" + group + "'", source -> {
             long advanceIndexBy = request.argument();
-            MemberLauncher.checkAdvance(advanceIndexBy);
+            Advance.check(advanceIndexBy);
             Restoration backup = new Restoration(source, advanceIndexBy);
             return launch(request, (replica, result) -> replica.restore(cluster, backup, result));
         });

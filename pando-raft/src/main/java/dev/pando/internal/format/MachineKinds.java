@@ -1,7 +1,9 @@
 package dev.pando.internal.format;
 
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.ProtocolLevel;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Recognizes the kinds of services, and derives the protocol level that state machines need. Stateless. */
@@ -14,6 +16,7 @@ public final class MachineKinds {
 
     private static final String RECIPE_PREFIX = "pando/";
     private static final String SERVICE = "service";
+    private static final Set<String> INDEX_RECIPES = Set.of("pando/map", "pando/lock", "pando/queue");
 
     private MachineKinds() {}
 
@@ -28,6 +31,11 @@ public final class MachineKinds {
 
     public static boolean isTransactional(String kind) {
         return kind.equals(TRANSACTIONAL);
+    }
+
+    /** Returns whether a state machine is a recipe in use whose versions or fencing tokens are log indexes. */
+    public static boolean issuesIndexes(CatalogEntry machine) {
+        return !machine.isRetired() && INDEX_RECIPES.contains(machine.kind());
     }
 
     /** Returns the kind to compare with a call's. Callers do not know a service's mode, so both modes match. */

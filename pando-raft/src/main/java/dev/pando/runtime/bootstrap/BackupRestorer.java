@@ -16,6 +16,7 @@ import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.runtime.statemachine.offline.BackupReplay;
 import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.storage.LogStore;
@@ -35,17 +36,13 @@ import org.jspecify.annotations.Nullable;
  * the directory becomes usable only once the restore is complete. Runs on the thread that starts the member.
  */
 public final class BackupRestorer implements AutoCloseable {
-    /** Keeps indexes exact in JSON readers that use doubles, even after several restores. */
-    static final long MAX_ADVANCE = 1_000_000_000_000_000L;
-
     private static final int WRITE_BYTES = 1 << 20;
 
     private final DataDirectory directory;
     private final BackupReader.Source source;
     private final BackupReader.Summary summary;
 
-    /** The number of indexes to skip after the backup's last one. */
-    private long advanceBy;
+    private Advance advance = Advance.NONE;
 
     /** The state at the backup's last index; null unless indexes are skipped. */
     private @Nullable BackupReplay replay;
@@ -83,20 +80,35 @@ public final class BackupRestorer implements AutoCloseable {
     }
 
     /**
-     * Makes the restore skip indexes after the backup's last one. A log cannot have a gap, so the backup is replayed
-     * now, and its state will be stored as a snapshot that also covers the skipped indexes.
+     * Makes the restore skip terms, and also indexes if the backup has state machines or the user has requested it. A
+     * log cannot have a gap, so the backup is then replayed now, and its state will be stored as a snapshot that also
+     * covers the skipped indexes.
      *
      * @throws InvalidDataException if the backup cannot be replayed with these options
      */
-    public BackupRestorer advancing(long by, RaftOptions options, MachineDirectories directories) throws IOException {
-        if (by > 0) {
+    public BackupRestorer advancing(Advance wanted, RaftOptions options, MachineDirectories directories)
+            throws IOException {
+        if (isImport() && !wanted.isRequested()) {
+            return this;
+        }
+        advance = wanted;
+        if (wanted.isRequested() || hasMachines(options)) {
             requireEmptyDirectory();
             replay = new BackupReplay(ReplaySource.of(source, summary), options, directories);
             replay.run();
-            advanceBy = by;
             replay.advanceTo(lastIndex());
         }
         return this;
+    }
+
+    /** Returns whether the backup was made from databases, and not by a cluster. It then has one made-up entry. */
+    private boolean isImport() {
+        return summary.snapshotIndex() == 1 && summary.lastIndex() == 1;
+    }
+
+    /** At protocol level 1, a backup has no catalog, so only the options show that it has state machines. */
+    private boolean hasMachines(RaftOptions options) {
+        return !options.machines().isEmpty() || summary.machines().stream().anyMatch(machine -> !machine.isRetired());
     }
 
     /**
@@ -110,7 +122,7 @@ public final class BackupRestorer implements AutoCloseable {
                 new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE).withLoneSeed(true);
         directory.save(identity);
         LogStore store = directory.openGroup(NodeConfig.GROUP);
-        HardState term = new HardState(summary.lastTerm() + 1, member);
+        HardState term = new HardState(advance.termAfter(summary.lastTerm()), member);
         store.write(List.of(new Ready.Persist(term, 0, List.of(), 0)));
         if (replay == null) {
             copy(store);
@@ -131,7 +143,7 @@ public final class BackupRestorer implements AutoCloseable {
 
     /** Returns the index before the new cluster's first entry. */
     private long lastIndex() {
-        return summary.lastIndex() + advanceBy;
+        return replay == null ? summary.lastIndex() : advance.lastSkipped(summary.lastIndex(), summary.lastTimeMs());
     }
 
     private void copy(LogStore store) throws IOException {

@@ -40,6 +40,7 @@ import dev.pando.runtime.recovery.FirstStartCheck;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
@@ -121,7 +122,7 @@ public final class MemberBootstrap {
      * Starts the first member of a new cluster from a backup, without waiting for it to be ready.
      *
      * @param backup the backup to restore; the data directory must be empty
-     * @param advanceBy the number of indexes to skip after the backup's last one
+     * @param advanceBy the least number of indexes to skip after the backup's last one
      */
     public Started restore(String listen, BackupReader.Source backup, long advanceBy) {
         return releasingOnFailure(() -> start(Intent.RESUME, listen, List.of(), backup, advanceBy));
@@ -377,8 +378,9 @@ public final class MemberBootstrap {
                 if (environment.groupName() == null) { // a host has chosen the id of its group
                     cluster = RestoredIds.of(cluster, restorer.sourceCluster());
                 }
+                Advance advance = new Advance(advanceBy, environment.wallClockMs(loops.preallocator));
                 restorer.checkVersions(options)
-                        .advancing(advanceBy, options, new MachineDirectories(environment, directory.path()))
+                        .advancing(advance, options, new MachineDirectories(environment, directory.path()))
                         .run(member, cluster, advertised);
             }
             Path folder = DataDirectory.groupFolder(path, NodeConfig.GROUP);

@@ -28,6 +28,7 @@ import dev.pando.runtime.env.PooledEnvironment;
 import dev.pando.runtime.env.SystemEnvironment;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.repair.StartupRepair;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Address;
 import dev.pando.transport.Transport;
@@ -109,7 +110,7 @@ public final class MemberLauncher implements AutoCloseable {
 
     /** Starts the first member of a new cluster from a backup. */
     public static Member restore(RaftOptions options, String listen, Path backup, long advanceBy) {
-        checkAdvance(advanceBy);
+        Advance.check(advanceBy);
         try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
             return launcher.restore(backup, advanceBy);
         }
@@ -120,13 +121,6 @@ public final class MemberLauncher implements AutoCloseable {
                 MemberBootstrap.Intent.START,
                 Timeouts.toMillis(options.joinTimeout()),
                 startup -> startup.restore(listen, BackupReader.Source.of(backup), advanceBy));
-    }
-
-    public static void checkAdvance(long advanceBy) {
-        if (advanceBy < 0 || advanceBy > BackupRestorer.MAX_ADVANCE) {
-            throw new IllegalArgumentException(
-                    "The index can be advanced by 0 to " + BackupRestorer.MAX_ADVANCE + ", not by " + advanceBy + ".");
-        }
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */

@@ -12,6 +12,7 @@ import dev.pando.internal.call.Interrupts;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.net.BindException;
@@ -33,7 +34,7 @@ public final class PeerLauncher {
     public record Restore(Path backup, long advanceBy) {
         public Restore {
             Objects.requireNonNull(backup, "backup");
-            MemberLauncher.checkAdvance(advanceBy);
+            Advance.check(advanceBy);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.runtime.statemachine.offline.BackupReplay;
 import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.storage.LogStore;
@@ -17,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Skips indexes in a recovery, as {@link BackupRestorer} does in a restore: it replays the member's log, and stores the
- * state as a snapshot that also covers the skipped indexes. With 0 indexes, it does nothing. Runs on the caller's
+ * state as a snapshot that also covers the skipped indexes. Without an advance, it does nothing. Runs on the caller's
  * thread.
  */
 final class IndexAdvance implements AutoCloseable {
     private final SurvivorDirectory survivor;
     private final int level;
     private final List<CatalogEntry> machines;
-    private final long indexes;
+    private final Advance advance;
     private final RaftOptions application;
 
     private @Nullable DataDirectory overlay;
@@ -38,11 +39,11 @@ final class IndexAdvance implements AutoCloseable {
      * @param machines the member's latest catalog of state machines
      */
     IndexAdvance(
-            SurvivorDirectory survivor, int level, List<CatalogEntry> machines, long indexes, RaftOptions application) {
+            SurvivorDirectory survivor, int level, List<CatalogEntry> machines, Advance advance, RaftOptions application) {
         this.survivor = survivor;
         this.level = level;
         this.machines = machines;
-        this.indexes = indexes;
+        this.advance = advance;
         this.application = application;
     }
 
@@ -52,7 +53,7 @@ final class IndexAdvance implements AutoCloseable {
      * @throws InvalidDataException if the application's state machines cannot replay the log
      */
     void prepare() throws IOException {
-        if (indexes == 0) {
+        if (advance.equals(Advance.NONE)) {
             return;
         }
         Path path = survivor.directory().path();
@@ -64,7 +65,7 @@ final class IndexAdvance implements AutoCloseable {
         LogStore store = SurvivorLog.open(overlay);
         ReplaySource source = new ReplaySource(
                 ReplaySource.Purpose.RECOVERY, path.toString(), level, machines, () -> new StoredContentReader(store));
-        lastIndex = store.lastIndex() + indexes;
+        lastIndex = advance.lastSkipped(store.lastIndex(), store.recoveredLog().lastTimeMs());
         ReplayedDirectory replayed = survivor.replayed();
         replay = new BackupReplay(source, application, new MachineDirectories(replayed.disk(), replayed.group(), path));
         replay.run();

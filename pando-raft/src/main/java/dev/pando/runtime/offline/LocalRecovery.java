@@ -24,8 +24,9 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.evolution.CommandRandom;
-import dev.pando.runtime.bootstrap.MemberLauncher;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
@@ -76,7 +77,7 @@ public final class LocalRecovery implements Recovery {
     /** The options whose state machines replay the log if the index is advanced. */
     private RaftOptions application = Raft.options();
 
-    private long advanceBy;
+    private Advance advance = Advance.NONE;
     private boolean acceptsDivergedState;
     private boolean givesUpOldCluster;
     private boolean isClone;
@@ -115,7 +116,7 @@ public final class LocalRecovery implements Recovery {
         Interrupts.check("the data directory was opened");
         LocalRecovery recovery =
                 open(options.disk(), options.logStore(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
-        recovery.useMachinesOf(options);
+        recovery.prepareAdvance(options, System.currentTimeMillis());
         return recovery;
     }
 
@@ -276,13 +277,13 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public void advanceIndexBy(long indexes) {
-        MemberLauncher.checkAdvance(indexes);
-        advanceBy = indexes;
+        advance = new Advance(indexes, advance.nowMs());
     }
 
-    /** Sets the state machines that replay the log if the index is advanced. */
-    public void useMachinesOf(RaftOptions options) {
+    /** Sets the state machines that replay the log, and the time from which the new term and index are derived. */
+    public void prepareAdvance(RaftOptions options, long nowMs) {
         application = options;
+        advance = new Advance(advance.minIndexes(), nowMs);
     }
 
     /** Returns the latest catalog of state machines. */
@@ -298,13 +299,27 @@ public final class LocalRecovery implements Recovery {
      * @throws InvalidDataException if the index cannot be advanced
      */
     public void checkAdvance() throws IOException {
-        try (IndexAdvance advance = newAdvance()) {
-            advance.prepare();
+        try (IndexAdvance indexes = newAdvance()) {
+            indexes.prepare();
         }
     }
 
     private IndexAdvance newAdvance() {
-        return new IndexAdvance(opened, level(), machines(), advanceBy, application);
+        return new IndexAdvance(opened, level(), machines(), skipsIndexes() ? advance : Advance.NONE, application);
+    }
+
+    /**
+     * Returns whether {@link #run} skips indexes. It does if it has state machines to replay the log with. For a recipe
+     * whose tokens are indexes, it insists on that, and fails without them.
+     */
+    public boolean skipsIndexes() {
+        if (advance.isRequested()) {
+            return true;
+        }
+        if (isClone) {
+            return false;
+        }
+        return !application.machines().isEmpty() || machines().stream().anyMatch(MachineKinds::issuesIndexes);
     }
 
     /** Returns the least disk space that the copy before the recovery needs. */
@@ -356,9 +371,9 @@ public final class LocalRecovery implements Recovery {
                 opened.close();
                 opened = onDisk.open();
             }
-            try (IndexAdvance advance = newAdvance()) {
-                advance.prepare();
-                return rewrite(lostAddresses, advance);
+            try (IndexAdvance indexes = newAdvance()) {
+                indexes.prepare();
+                return rewrite(lostAddresses, indexes);
             }
         } catch (IOException e) {
             throw new StorageFailedException(
@@ -368,7 +383,7 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
-    private Recovered rewrite(List<String> lostAddresses, IndexAdvance advance) throws IOException {
+    private Recovered rewrite(List<String> lostAddresses, IndexAdvance indexes) throws IOException {
         DataDirectory directory = opened.directory();
         Path aside = skipsCopy
                 ? directory.unusedCopyPath(COPY_SUFFIX)
@@ -382,7 +397,7 @@ public final class LocalRecovery implements Recovery {
         if (store == null) {
             store = SurvivorLog.open(directory); // only the new cluster may have a recreated vote
         }
-        advance.writeTo(store);
+        indexes.writeTo(store);
         store.write(List.of(singleMemberWrite(store, cluster)));
         return new Recovered(cluster, aside);
     }
@@ -416,7 +431,7 @@ public final class LocalRecovery implements Recovery {
     private Ready.Persist singleMemberWrite(LogStore store, ClusterId cluster) {
         StoredLog log = store.recoveredLog();
         HardState before = store.recoveredHardState();
-        HardState after = new HardState(before.term() + 1, identity.member());
+        HardState after = new HardState(advance.termAfter(before.term()), identity.member());
         // A member that starts at a new address probes its former one, which a clone must not do.
         Server self = isClone ? UnknownAddress.of(member()) : new Server(member(), identity.advertised());
         Configuration alone =

@@ -46,7 +46,7 @@ final class AdvancedRecoveryTest {
             Path data = Path.of("/" + first.host());
             try (LocalRecovery recovery =
                     LocalRecovery.open(first.disk(), new SeededRandom(seed), data, ProtocolLevel.HIGHEST)) {
-                recovery.useMachinesOf(application);
+                recovery.prepareAdvance(application, cluster.nowMillis());
                 recovery.advanceIndexBy(ADVANCE);
                 recovery.run();
             }
@@ -98,7 +98,7 @@ final class AdvancedRecoveryTest {
 
         assertThatThrownBy(() -> survivor.recover(Raft.options(), /* seed= */ 1))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContainingAll("cannot be recovered with an advanced index", "'a'", "advanceIndexBy");
+                .hasMessageContainingAll("cannot be recovered", "'a'", "RaftOptions.recovery");
 
         assertThat(survivor.first.disk().used()).isEqualTo(usedBytes);
         assertThat(survivor.resume().status().cluster()).isEqualTo(survivor.oldCluster);
@@ -129,7 +129,7 @@ final class AdvancedRecoveryTest {
 
         assertThatThrownBy(() -> survivor.recover(APPLICATION, /* seed= */ 1))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining("recover it again")
+                .hasMessageContaining("Correct the state machine")
                 .hasMessageNotContainingAny("backup", "empty");
 
         assertThat(survivor.resume().status().cluster()).isEqualTo(survivor.oldCluster);

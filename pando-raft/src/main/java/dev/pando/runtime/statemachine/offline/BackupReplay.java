@@ -83,8 +83,8 @@ public final class BackupReplay implements AutoCloseable {
         this.level = source.level();
         this.source = source;
         this.options = options;
-        this.ignoresRawEntries =
-                !source.machines().isEmpty() && !options.machines().isEmpty();
+        this.ignoresRawEntries = !options.machines().isEmpty()
+                && (!source.machines().isEmpty() || options.acceptsMixedLog());
         source.machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
     }
 
@@ -274,9 +274,7 @@ public final class BackupReplay implements AutoCloseable {
             CommandOutcome<String> outcome = new CommandOutcome<>(null, "The state machine was retired.");
             record(entry, outcome.encode(SkipRegistry.TYPE.results()));
         } else if (entry.kind() == EntryKind.DATA && !ignoresRawEntries) {
-            throw failure("entry " + entry.index() + " is a raw entry, and a log cannot have a gap after it."
-                    + " Continue without advancing the index. To advance it then, cover the whole log with"
-                    + " Log.compact, " + source.purpose().howToAdvanceLater + ".");
+            throw rawEntryFailure(entry);
         }
         state.apply(Entries.runsOf(List.of(entry))[0]);
         if (entry.kind() == EntryKind.CONFIG) {
@@ -288,6 +286,15 @@ public final class BackupReplay implements AutoCloseable {
         if (entry.kind() == EntryKind.SESSION || entry.kind() == EntryKind.CONFIG) {
             results.retain(session -> state.sessions().get(session) != null);
         }
+    }
+
+    private InvalidDataException rawEntryFailure(LogEntry entry) {
+        if (!options.machines().isEmpty()) {
+            return failure("entry " + entry.index() + " is a raw entry. Register no state machines.");
+        }
+        return failure("entry " + entry.index() + " is a raw entry, and the index cannot be advanced after one."
+                + " Continue without advancing the index. To advance it then, cover the whole log with"
+                + " Log.compact, " + source.purpose().howToAdvanceLater + ".");
     }
 
     private <C, R> void applyTo(HostedMachine<C, R> machine, LogEntry entry) {
@@ -373,8 +380,7 @@ public final class BackupReplay implements AutoCloseable {
     private InvalidDataException machineFailed(HostedMachine<?, ?> machine, String task, Throwable cause) {
         HostedMachine.rethrowFatal(cause);
         String reason = "state machine " + machine.type().name() + " failed to " + task + ": "
-                + cause + ". Correct the state machine. Alternatively, continue without advancing"
-                + " the index, end the halt as the status says, " + source.purpose().howToAdvanceLater + ".";
+                + cause + ". Nothing was changed. Correct the state machine, and try again.";
         return new InvalidDataException(message(reason), cause);
     }
 
@@ -383,8 +389,7 @@ public final class BackupReplay implements AutoCloseable {
     }
 
     private String message(String reason) {
-        return source.name() + " cannot be " + source.purpose().participle + " with an advanced index, because "
-                + reason;
+        return source.name() + " cannot be " + source.purpose().participle + ", because " + reason;
     }
 
     /**

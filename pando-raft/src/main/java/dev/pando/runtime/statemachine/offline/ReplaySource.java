@@ -32,11 +32,11 @@ public record ReplaySource(Purpose purpose, String name, int level, List<Catalog
                 "stop the member, and recover it again",
                 "and run the recovery again before you start the member, which has already left its old cluster",
                 "The CLI has only maps, lock tables, queues and counters; recover anything else from the application,"
-                        + " with RaftOptions.recovery and Recovery.advanceIndexBy.");
+                        + " with RaftOptions.recovery.");
 
         final String participle;
 
-        /** How to advance the index later, once the operation has succeeded without that. */
+        /** How to advance the index of a raw log later, once the operation has succeeded without that. */
         final String howToAdvanceLater;
 
         /** How to retry after a failure that came while the data was being written. */

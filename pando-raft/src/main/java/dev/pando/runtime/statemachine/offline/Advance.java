@@ -1,0 +1,53 @@
+package dev.pando.runtime.statemachine.offline;
+
+/**
+ * Chooses the term and the index at which a restored or recovered cluster continues. Applications use both as fencing
+ * tokens, so they must exceed all that the old cluster has issued, and all that an earlier attempt from the same data
+ * has issued. The data records neither, so both numbers are the time in microseconds since 1970. That clock outruns
+ * any cluster, although each restart of a member may skip a million terms.
+ *
+ * @param minIndexes the least number of indexes to skip, as the user has requested; 0 without a request
+ * @param nowMs the time since the epoch
+ */
+public record Advance(long minIndexes, long nowMs) {
+    /** Continues with the next term, and skips no index. For data that has no earlier cluster to outrun. */
+    public static final Advance NONE = new Advance(0, 0);
+
+    /** Keeps indexes exact in JSON readers that use doubles, even after several restores. */
+    private static final long MAX_REQUESTED_INDEXES = 1_000_000_000_000_000L;
+
+    /** The number of indexes to skip if the data is already ahead of the clock. */
+    private static final long INDEXES_WITHOUT_CLOCK = 1_000_000_000;
+
+    public Advance {
+        check(minIndexes);
+    }
+
+    /** @throws IllegalArgumentException if a user may not request that many indexes */
+    public static void check(long minIndexes) {
+        if (minIndexes < 0 || minIndexes > MAX_REQUESTED_INDEXES) {
+            throw new IllegalArgumentException(
+                    "The index can be advanced by 0 to " + MAX_REQUESTED_INDEXES + ", not by " + minIndexes + ".");
+        }
+    }
+
+    public boolean isRequested() {
+        return minIndexes > 0;
+    }
+
+    /** Returns the new cluster's first term. */
+    public long termAfter(long lastTerm) {
+        return Math.max(lastTerm + 1, nowMs * 1_000);
+    }
+
+    /**
+     * Returns the last index to skip.
+     *
+     * @param lastTimeMs the time of the last entry, which replaces a clock that is behind it
+     */
+    public long lastSkipped(long lastIndex, long lastTimeMs) {
+        long byClock = Math.max(nowMs, lastTimeMs) * 1_000;
+        long unused = byClock > lastIndex ? byClock : lastIndex + INDEXES_WITHOUT_CLOCK;
+        return Math.max(unused, lastIndex + minIndexes);
+    }
+}

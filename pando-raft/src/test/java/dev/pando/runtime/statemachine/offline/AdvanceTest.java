@@ -1,0 +1,34 @@
+package dev.pando.runtime.statemachine.offline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class AdvanceTest {
+    private static final long NOW_MS = 1_800_000_000_000L;
+
+    @Test
+    void termAndIndexFollowTheClock() {
+        Advance advance = new Advance(0, NOW_MS);
+
+        assertThat(advance.termAfter(7)).isEqualTo(NOW_MS * 1_000);
+        assertThat(advance.lastSkipped(500, NOW_MS - 60_000)).isEqualTo(NOW_MS * 1_000);
+    }
+
+    @Test
+    void lastEntryReplacesAClockThatIsBehind() {
+        assertThat(new Advance(0, 5).lastSkipped(500, NOW_MS)).isEqualTo(NOW_MS * 1_000);
+    }
+
+    @Test
+    void dataThatIsAheadOfTheClockStillSkipsIndexes() {
+        long lastIndex = NOW_MS * 2_000;
+
+        assertThat(new Advance(0, NOW_MS).lastSkipped(lastIndex, NOW_MS)).isEqualTo(lastIndex + 1_000_000_000);
+    }
+
+    @Test
+    void requestIsALowerBound() {
+        assertThat(new Advance(1_000_000, 1).lastSkipped(500, 1)).isEqualTo(1_000_500);
+    }
+}
