@@ -173,14 +173,14 @@ public interface PandoClient extends AutoCloseable {
      *
      * <p>The future fails with the exceptions that {@link #append} throws.
      *
-     * @param payload must not be modified until the future completes
+     * @param payload copied before this method returns
      */
     CompletableFuture<Appended> appendAsync(byte[] payload);
 
     /**
      * Appends a payload and waits up to 30 s until it is committed.
      *
-     * @param payload must not be modified until this method returns, or ever if the outcome is unknown
+     * @param payload copied before it is sent
      * @throws EntryTooLargeException if the payload exceeds the member's maximum entry size; it was not appended
      * @throws OutcomeUnknownException if, after the payload was sent, no response arrives in time, the client is
      *     closed, or the thread is interrupted (its interrupt status stays set). The payload may still be committed, at
