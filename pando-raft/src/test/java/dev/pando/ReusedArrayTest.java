@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 final class ReusedArrayTest {
     private static final int CALLS = 100;
-    private static final List<Integer> EXPECTED = IntStream.range(0, CALLS).boxed().toList();
+    private static final List<Integer> EXPECTED =
+            IntStream.range(0, CALLS).boxed().toList();
     private static final MachineType<byte[], Long> ECHO = new MachineType<>("echo", Codec.bytes(), Codec.longs());
 
     @TempDir

@@ -279,7 +279,9 @@ final class SnapshotBackupTest {
             long first = restored.log().firstIndex();
             assertThat(first).isGreaterThan(snapshotIndex + 1_000);
             assertReplays(
-                    restored.log().listenFromSnapshot(), first - 1, take(restored.log().listen(first), next));
+                    restored.log().listenFromSnapshot(),
+                    first - 1,
+                    take(restored.log().listen(first), next));
 
             long raw = append(member, 1);
             ByteArrayOutputStream uncovered = new ByteArrayOutputStream();

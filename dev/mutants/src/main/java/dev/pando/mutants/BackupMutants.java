@@ -20,9 +20,15 @@ final class BackupMutants {
             Mutant.of(
                     "restore-does-not-advance",
                     "A restore skips no indexes, so fencing tokens fall.",
-                    RAFT.edit("runtime/bootstrap/BackupRestorer", "wanted.isRequested() || hasMachines(options)", "wanted.isRequested()")),
+                    RAFT.edit(
+                            "runtime/bootstrap/BackupRestorer",
+                            "wanted.isRequested() || hasMachines(options)",
+                            "wanted.isRequested()")),
             Mutant.of(
                     "restore-repeats-terms",
                     "A restore continues with the next term, which the old cluster's later leaders have had.",
-                    RAFT.edit("runtime/statemachine/offline/Advance", "Math.max(lastTerm + 1, nowMs * 1_000)", "lastTerm + 1")));
+                    RAFT.edit(
+                            "runtime/statemachine/offline/Advance",
+                            "Math.max(lastTerm + 1, nowMs * 1_000)",
+                            "lastTerm + 1")));
 }

@@ -39,7 +39,11 @@ final class IndexAdvance implements AutoCloseable {
      * @param machines the member's latest catalog of state machines
      */
     IndexAdvance(
-            SurvivorDirectory survivor, int level, List<CatalogEntry> machines, Advance advance, RaftOptions application) {
+            SurvivorDirectory survivor,
+            int level,
+            List<CatalogEntry> machines,
+            Advance advance,
+            RaftOptions application) {
         this.survivor = survivor;
         this.level = level;
         this.machines = machines;

@@ -83,8 +83,8 @@ public final class BackupReplay implements AutoCloseable {
         this.level = source.level();
         this.source = source;
         this.options = options;
-        this.ignoresRawEntries = !options.machines().isEmpty()
-                && (!source.machines().isEmpty() || options.acceptsMixedLog());
+        this.ignoresRawEntries =
+                !options.machines().isEmpty() && (!source.machines().isEmpty() || options.acceptsMixedLog());
         source.machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
     }
 
@@ -379,8 +379,8 @@ public final class BackupReplay implements AutoCloseable {
 
     private InvalidDataException machineFailed(HostedMachine<?, ?> machine, String task, Throwable cause) {
         HostedMachine.rethrowFatal(cause);
-        String reason = "state machine " + machine.type().name() + " failed to " + task + ": "
-                + cause + ". Nothing was changed. Correct the state machine, and try again.";
+        String reason = "state machine " + machine.type().name() + " failed to " + task + ": " + cause
+                + ". Nothing was changed. Correct the state machine, and try again.";
         return new InvalidDataException(message(reason), cause);
     }
 
