@@ -35,6 +35,15 @@ public record AccessStatus(
         this(mode, hash, problem, denials, "", Optional.empty());
     }
 
+    /**
+     * Returns whether the server denies what its policy does not grant. It does not in {@link Mode#AUDIT}.
+     *
+     * @since 0.8
+     */
+    public boolean isEnforcing() {
+        return mode == Mode.ENFORCE || mode == Mode.CUSTOM;
+    }
+
     /** Ignores the expiry, so that a server without a policy equals {@link #OFF} whatever its certificate. */
     @Override
     public boolean equals(@Nullable Object other) {

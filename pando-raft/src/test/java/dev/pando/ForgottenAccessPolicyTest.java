@@ -3,9 +3,12 @@ package dev.pando;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.backup.BackupReader;
+import dev.pando.runtime.offline.OfflineBackup;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.host.HostDirectory;
+import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
 import dev.pando.transport.TlsOptions;
@@ -128,6 +131,79 @@ final class ForgottenAccessPolicyTest {
             client.backup(out);
         }
         return file;
+    }
+
+    private static RaftOptions guarded(RaftOptions options) {
+        return options.authorizer((principal, role, group, machine) -> true);
+    }
+
+    private Path backupWithAPolicy() throws IOException {
+        Path file = folder.resolve("guarded.backup");
+        try (Member source = guarded(in("source")).start(LISTEN);
+                PandoClient client = PandoClient.connect(source.self().address())) {
+            Backup written = client.backup(file);
+            assertThat(Backup.verify(file)).isEqualTo(written);
+        }
+        return file;
+    }
+
+    @Test
+    void aBackupOfAClusterWithAPolicyIsRestoredOnlyWithOneOrWithTheDeclaration() throws IOException {
+        Path backup = backupWithAPolicy();
+
+        assertThatThrownBy(() -> in("new").restore(LISTEN, backup).close())
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll(backup + " enforced one", "--access-file", "--allow-no-policy");
+
+        in("new").authorizer(NOTHING).restore(LISTEN, backup).close();
+        in("declared").allowNoPolicy().restore(LISTEN, backup).close();
+        in("declared").resume(LISTEN).close();
+    }
+
+    @Test
+    void aHostWithoutAPolicyDoesNotRestoreTheBackupOfAGroupThatHadOne() throws IOException {
+        Path backup = folder.resolve("orders.backup");
+        try (Host host = guarded(in("source")).host(LISTEN, group -> OPTIONS);
+                PandoClient client = PandoClient.connect(host.address())) {
+            host.start("orders");
+            client.group("orders").backup(backup);
+        }
+
+        assertThatThrownBy(() -> restoreOnHost(in("new"), backup)).hasMessageContaining("enforced one");
+
+        assertThat(restoreOnHost(in("new").allowNoPolicy(), backup)).isTrue();
+    }
+
+    /** Returns whether the host then runs the group. */
+    private static boolean restoreOnHost(RaftOptions options, Path backup) throws IOException {
+        try (Host host = options.host(LISTEN, group -> OPTIONS);
+                PandoClient client = PandoClient.connect(host.address())) {
+            client.groups().restore(Map.of("orders", backup), /* replicas= */ 1, /* advanceIndexBy= */ 1_000);
+            return host.member("orders").isPresent();
+        }
+    }
+
+    @Test
+    void anExportRecordsThePolicyOfAMemberOrOfAReplicasHost() throws IOException {
+        in("member").authorizer(NOTHING).start(LISTEN).close();
+        in("open").start(LISTEN).close();
+        Path replica = replicaAfterARunOf(in("host").authorizer(NOTHING));
+        assertThat(exportRecordsAPolicy(folder.resolve("member"))).isTrue();
+        assertThat(exportRecordsAPolicy(folder.resolve("open"))).isFalse();
+        assertThat(exportRecordsAPolicy(replica)).isTrue();
+
+        Path trash = Files.createDirectories(folder.resolve("host/trash"));
+        Path trashed = Files.move(replica, trash.resolve(replica.getFileName()));
+        assertThat(exportRecordsAPolicy(trashed)).isTrue();
+    }
+
+    private boolean exportRecordsAPolicy(Path directory) throws IOException {
+        Path file = folder.resolve("export.backup");
+        try (OfflineDirectory stopped = OfflineDirectory.open(directory);
+                OutputStream out = Files.newOutputStream(file)) {
+            OfflineBackup.write(stopped, out);
+        }
+        return BackupReader.check(BackupReader.Source.of(file)).isPolicyEnforced();
     }
 
     @Test

@@ -2,6 +2,9 @@ package dev.pando.backup;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import java.nio.ByteBuffer;
@@ -25,11 +28,15 @@ import java.util.List;
  *                its content, in blocks of a u32 length and 1 byte to 1 MiB
  *     u32        0
  *              records in log format without gaps, from the index after the snapshot or from 1
+ *              the policy record, if the cluster enforced an access policy
  *     u32      0 in place of a record length: marks the trailer
  *     u64      index of the last record, or of the snapshot if there is none
  *     u64      its term
  *     u32      CRC32C of all preceding bytes
  * </pre>
+ *
+ * <p>The policy record has the form of a no-op entry at the next index, but is no part of the log. The format has no
+ * other field that earlier releases would skip, and they must be able to restore the backup after a rollback.
  */
 final class BackupFormat {
     static final int LOG_ONLY = 1;
@@ -41,8 +48,19 @@ final class BackupFormat {
     static final long GROUP = 0;
 
     private static final byte[] MAGIC = "PANDOBAK".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] POLICY_ENFORCED = "policy-enforced".getBytes(StandardCharsets.US_ASCII);
 
     private BackupFormat() {}
+
+    static LogEntry policyRecord(long index, long term, long timeMs) {
+        Proposal noop =
+                new Proposal(EntryKind.NOOP, /* session= */ 0, /* sequence= */ 0, /* machine= */ 0, POLICY_ENFORCED);
+        return LogEntry.encode(GROUP, index, term, timeMs, noop);
+    }
+
+    static boolean isPolicyRecord(LogEntry entry) {
+        return entry.kind() == EntryKind.NOOP && Arrays.equals(entry.payload(), POLICY_ENFORCED);
+    }
 
     static byte[] magic() {
         return MAGIC.clone();

@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupReader implements ContentReader {
     private final String name;
+    private final BufferedInputStream buffered;
     private final CheckedInputStream checked;
     private final DataInputStream in;
     private final ClusterId cluster;
@@ -45,6 +47,7 @@ public final class BackupReader implements ContentReader {
     private long lastTimeMs;
     private int level = ProtocolLevel.LOWEST;
     private List<CatalogEntry> machines = List.of();
+    private boolean isPolicyEnforced;
     private boolean isAtEnd;
 
     public interface Source {
@@ -63,6 +66,12 @@ public final class BackupReader implements ContentReader {
                         return Files.newInputStream(file);
                     } catch (NoSuchFileException e) {
                         throw new IOException("The backup " + file + " does not exist. Check its path.", e);
+                    } catch (AccessDeniedException e) {
+                        throw new IOException(
+                                "The backup " + file
+                                        + " is not readable by this process. Only a backup's owner may read"
+                                        + " it, so make the user of this process its owner.",
+                                e);
                     }
                 }
 
@@ -80,6 +89,7 @@ public final class BackupReader implements ContentReader {
      * @param snapshotIndex the last index that its snapshot covers; 0 if it has none
      * @param level the protocol level that the log reached, which may be needed to read its entries
      * @param machines the latest catalog of state machines
+     * @param isPolicyEnforced whether the cluster enforced an access policy; false if 0.7 or older wrote the backup
      */
     public record Summary(
             ClusterId cluster,
@@ -88,11 +98,13 @@ public final class BackupReader implements ContentReader {
             long lastTerm,
             long lastTimeMs,
             int level,
-            List<CatalogEntry> machines) {}
+            List<CatalogEntry> machines,
+            boolean isPolicyEnforced) {}
 
     private BackupReader(String name, InputStream source) throws IOException {
         this.name = name;
-        this.checked = new CheckedInputStream(new BufferedInputStream(source, 1 << 16), new CRC32C());
+        this.buffered = new BufferedInputStream(source, 1 << 16);
+        this.checked = new CheckedInputStream(buffered, new CRC32C());
         this.in = new DataInputStream(checked);
         byte[] magic = in.readNBytes(BackupFormat.magic().length);
         if (!Arrays.equals(magic, BackupFormat.magic())) {
@@ -227,7 +239,8 @@ public final class BackupReader implements ContentReader {
                     reader.lastTerm,
                     reader.lastTimeMs,
                     reader.level,
-                    reader.machines);
+                    reader.machines,
+                    reader.isPolicyEnforced);
         }
     }
 
@@ -259,7 +272,13 @@ public final class BackupReader implements ContentReader {
                 throw new EOFException();
             }
             byte[] record = ByteBuffer.allocate(length).putInt(length).put(rest).array();
-            return advance(LogEntry.decode(BackupFormat.GROUP, record, 0, length));
+            LogEntry entry = LogEntry.decode(BackupFormat.GROUP, record, 0, length);
+            // Elsewhere, it is an entry of the log: an earlier release restores the policy record as a no-op.
+            if (BackupFormat.isPolicyRecord(entry) && isBeforeTrailer()) {
+                isPolicyEnforced = true;
+                return next();
+            }
+            return advance(entry);
         } catch (EOFException e) {
             throw truncated("after entry " + lastIndex, e);
         } catch (UnknownEntryException e) {
@@ -267,6 +286,13 @@ public final class BackupReader implements ContentReader {
         } catch (InvalidEntryException e) {
             throw corrupt("the entry after " + lastIndex + " is invalid: " + e.getMessage());
         }
+    }
+
+    private boolean isBeforeTrailer() throws IOException {
+        buffered.mark(Integer.BYTES);
+        byte[] nextLength = buffered.readNBytes(Integer.BYTES);
+        buffered.reset();
+        return Arrays.equals(nextLength, new byte[Integer.BYTES]);
     }
 
     private LogEntry advance(LogEntry entry) throws BackupException {
@@ -309,7 +335,8 @@ public final class BackupReader implements ContentReader {
         long index = in.readLong();
         long term = in.readLong();
         int computed = (int) checked.getChecksum().getValue();
-        if (in.readInt() != computed || index != lastIndex || term != lastTerm) {
+        long lastRecordIndex = isPolicyEnforced ? lastIndex + 1 : lastIndex;
+        if (in.readInt() != computed || index != lastRecordIndex || term != lastTerm) {
             throw corrupt("its trailer does not match its content");
         }
         if (in.read() >= 0) {

@@ -17,6 +17,7 @@ public final class BackupWriter {
     private final DataOutputStream out;
     private long lastIndex;
     private long lastTerm;
+    private long lastTimeMs;
     private long bytes;
 
     /** Starts a backup of a cluster's log. {@link #finish} flushes the stream but does not close it. */
@@ -56,6 +57,7 @@ public final class BackupWriter {
         } while (length > 0);
         lastIndex = point.index();
         lastTerm = point.term();
+        lastTimeMs = point.timeMs();
     }
 
     private void writeBlock(byte[] block, int length) throws IOException {
@@ -69,19 +71,34 @@ public final class BackupWriter {
         if (entry.index() != lastIndex + 1 || entry.term() < lastTerm) {
             throw new IllegalArgumentException(entry + " does not follow entry " + lastIndex + ".");
         }
+        writeRecord(entry);
+        lastIndex = entry.index();
+        lastTerm = entry.term();
+        lastTimeMs = entry.timeMs();
+    }
+
+    private void writeRecord(LogEntry entry) throws IOException {
         ByteBuffer record = entry.record();
         byte[] copy = new byte[record.remaining()];
         record.get(copy);
         out.write(copy);
         bytes += copy.length;
-        lastIndex = entry.index();
-        lastTerm = entry.term();
     }
 
-    /** Writes the trailer, without which the backup is invalid. */
+    /** Ends the backup of a cluster that enforces no access policy. */
     public void finish() throws IOException {
+        finish(/* isPolicyEnforced= */ false);
+    }
+
+    /** Writes the policy record, if any, and the trailer, without which the backup is invalid. */
+    public void finish(boolean isPolicyEnforced) throws IOException {
+        long lastRecordIndex = lastIndex;
+        if (isPolicyEnforced) {
+            lastRecordIndex++;
+            writeRecord(BackupFormat.policyRecord(lastRecordIndex, lastTerm, lastTimeMs));
+        }
         out.writeInt(0);
-        out.writeLong(lastIndex);
+        out.writeLong(lastRecordIndex);
         out.writeLong(lastTerm);
         out.writeInt((int) checked.getChecksum().getValue());
         out.flush();

@@ -29,7 +29,6 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.ClientQuery;
 import dev.pando.client.tail.BackupDownload;
 import dev.pando.client.tail.RemoteReplay;
-import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.argument.CompactionIndex;
@@ -256,9 +255,9 @@ public final class RemoteClient implements PandoClient {
     public Backup backup(OutputStream out) throws IOException {
         guards.tails.check();
         Objects.requireNonNull(out, "out");
-        ClusterId cluster = status().cluster();
+        Status status = status();
         long last = await(engine.readIndex(addresses.timeoutNanos(ClientTimeout.STATUS)), "the commit index");
-        return BackupDownload.write(out, cluster, last, engine.export(), () -> tail(1, true));
+        return BackupDownload.write(out, status, last, engine.export(), () -> tail(1, true));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
@@ -63,7 +64,7 @@ final class GoldenBackupTest {
     @Test
     void formatOneIsReadAndWrittenUnchanged() throws IOException {
         assertThat(BackupReader.check(source(GOLDEN)))
-                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 0, 2, 1, 20, 1, List.of()));
+                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 0, 2, 1, 20, 1, List.of(), false));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(out, new ClusterId(1, 2));
         writer.write(LogEntry.encode(BackupFormat.GROUP, 1, 1, 10, Proposal.data("a".getBytes(UTF_8))));
@@ -84,7 +85,41 @@ final class GoldenBackupTest {
         }
         assertThat(out.toByteArray()).isEqualTo(WITH_SNAPSHOT);
         assertThat(BackupReader.check(source(WITH_SNAPSHOT)))
-                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 1, 2, 1, 20, 1, List.of()));
+                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 1, 2, 1, 20, 1, List.of(), false));
+    }
+
+    private static LogEntry noop(long index, String payload) {
+        Proposal proposal = new Proposal(EntryKind.NOOP, 0, 0, 0, payload.getBytes(UTF_8));
+        return LogEntry.encode(BackupFormat.GROUP, index, 1, 20, proposal);
+    }
+
+    private static byte[] backupOf(boolean isPolicyEnforced, LogEntry... entries) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        BackupWriter writer = new BackupWriter(out, new ClusterId(1, 2));
+        for (LogEntry entry : entries) {
+            writer.write(entry);
+        }
+        writer.finish(isPolicyEnforced);
+        assertThat(writer.bytes()).isEqualTo(out.size());
+        return out.toByteArray();
+    }
+
+    /** Earlier releases can therefore restore the backup. */
+    @Test
+    void policyRecordHasTheBytesOfAFinalNoopButIsNoEntry() throws IOException {
+        byte[] backup = backupOf(/* isPolicyEnforced= */ true, noop(1, ""));
+
+        assertThat(backup).isEqualTo(backupOf(/* isPolicyEnforced= */ false, noop(1, ""), noop(2, "policy-enforced")));
+        assertThat(BackupReader.check(source(backup)))
+                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 0, 1, 1, 20, 1, List.of(), true));
+    }
+
+    @Test
+    void policyRecordThatAnEarlierReleaseHasRestoredIsAnOrdinaryEntry() throws IOException {
+        byte[] backup = backupOf(/* isPolicyEnforced= */ false, noop(1, "policy-enforced"), noop(2, ""));
+
+        assertThat(BackupReader.check(source(backup)))
+                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 0, 2, 1, 20, 1, List.of(), false));
     }
 
     @Test

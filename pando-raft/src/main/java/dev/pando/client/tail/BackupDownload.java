@@ -1,10 +1,12 @@
 package dev.pando.client.tail;
 
+import dev.pando.AccessStatus;
 import dev.pando.Backup;
 import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.Listener;
 import dev.pando.NotDoneException;
+import dev.pando.Status;
 import dev.pando.backup.BackupWriter;
 import dev.pando.client.tail.ExportConnection.Response;
 import dev.pando.core.SnapshotPoint;
@@ -22,12 +24,14 @@ public final class BackupDownload {
     private BackupDownload() {}
 
     /**
+     * @param status the cluster's, from just before the backup
      * @param last an index that is committed, and that the backup must cover
      * @param wholeLog follows the log from index 1, which is all that a member at protocol level 1 can send
      */
     public static Backup write(
-            OutputStream out, ClusterId cluster, long last, ExportConnection export, Supplier<Listener> wholeLog)
+            OutputStream out, Status status, long last, ExportConnection export, Supplier<Listener> wholeLog)
             throws IOException {
+        ClusterId cluster = status.cluster();
         BackupWriter writer;
         SnapshotPoint point = SnapshotPoint.NONE;
         try {
@@ -43,8 +47,14 @@ public final class BackupDownload {
         } finally {
             export.close();
         }
-        writer.finish();
+        writer.finish(isPolicyEnforced(status));
         return new Backup(cluster, writer.lastIndex(), writer.lastTerm(), writer.bytes(), point.index());
+    }
+
+    /** One member suffices, because the client may be connected to the only member that lacks the policy. */
+    private static boolean isPolicyEnforced(Status status) {
+        return status.access().isEnforcing()
+                || status.peerAccess().values().stream().anyMatch(AccessStatus::isEnforcing);
     }
 
     private static void copyEntries(ExportConnection export, BackupWriter writer, long last) throws IOException {

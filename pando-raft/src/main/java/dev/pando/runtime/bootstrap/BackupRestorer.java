@@ -65,9 +65,8 @@ public final class BackupRestorer implements AutoCloseable {
         }
     }
 
-    /** Returns the cluster from which the backup was taken. */
-    ClusterId sourceCluster() {
-        return summary.cluster();
+    BackupReader.Summary summary() {
+        return summary;
     }
 
     /** @throws InvalidDataException if a state machine's code is older than its version in the backup */

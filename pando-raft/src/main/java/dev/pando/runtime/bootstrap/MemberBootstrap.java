@@ -375,8 +375,9 @@ public final class MemberBootstrap {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = environment.newCluster();
             try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
+                policy.checkRestore(backup.name(), restorer.summary(), options);
                 if (environment.groupName() == null) { // a host has chosen the id of its group
-                    cluster = RestoredIds.of(cluster, restorer.sourceCluster());
+                    cluster = RestoredIds.of(cluster, restorer.summary().cluster());
                 }
                 Advance advance = new Advance(advanceBy, environment.wallClockMs(loops.preallocator));
                 restorer.checkVersions(options)

@@ -4,6 +4,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.access.AccessControl;
+import dev.pando.backup.BackupReader;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
 import dev.pando.storage.access.PolicyMarker;
@@ -42,9 +43,17 @@ public final class PolicyRecord {
         }
     }
 
+    /** @throws StartException if the cluster of a backup enforced a policy, and the options omit it */
+    public void checkRestore(String backupName, BackupReader.Summary backup, RaftOptions options) {
+        if (backup.isPolicyEnforced() && PolicyRequirement.isOmitted(access.status(), options)) {
+            throw new StartException("This server has no access policy, but the cluster of " + backupName
+                    + " enforced one. Nothing was restored. " + PolicyRequirement.REMEDY);
+        }
+    }
+
     private boolean isMarked() {
         try {
-            return marker.exists() || marker.existsOnHost();
+            return marker.existsHereOrOnHost();
         } catch (IOException e) {
             throw new InvalidDataException(marker.directory() + " cannot be read: " + e, e);
         }

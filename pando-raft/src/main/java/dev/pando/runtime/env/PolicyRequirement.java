@@ -17,7 +17,7 @@ public final class PolicyRequirement {
 
     /** Audit mode does not count, so that an operator can back out of a first policy. */
     public static boolean enforces(AccessStatus server) {
-        return server.mode() == AccessStatus.Mode.ENFORCE || server.mode() == AccessStatus.Mode.CUSTOM;
+        return server.isEnforcing();
     }
 
     /** Returns whether a server has no policy, and its options do not declare that to be intended. */
@@ -28,9 +28,9 @@ public final class PolicyRequirement {
     /** Warns that a restore may have opened protected data. A server without TLS rarely has a policy to forget. */
     public static void warnOfOpenRestore(AccessStatus server, RaftOptions options, Notices log) {
         if (options.tls() != null && isOmitted(server, options)) {
-            log.warn("A backup does not carry the access policy, and this server has none, so every client with a"
-                    + " trusted certificate has all rights. If the original cluster had a policy, restart every server"
-                    + " with accessFile() (--access-file) or authorizer().");
+            log.warn("This server has no access policy, so every client with a trusted certificate has all rights. A"
+                    + " backup by Pando 0.7 or older does not record whether its cluster had a policy. If it had one,"
+                    + " restart every server with accessFile() (--access-file) or authorizer().");
         }
     }
 }

@@ -32,12 +32,13 @@ public final class OfflineBackup {
                 throw new StorageException(DivergedData.describe(diverged, directory.path()));
             }
             try (ContentReader reader = new StoredContentReader(store)) {
-                return copy(reader, cluster, out);
+                return copy(reader, cluster, directory.wasPolicyEnforced(), out);
             }
         }
     }
 
-    private static Backup copy(ContentReader reader, ClusterId cluster, OutputStream out) throws IOException {
+    private static Backup copy(ContentReader reader, ClusterId cluster, boolean isPolicyEnforced, OutputStream out)
+            throws IOException {
         long snapshotIndex = reader.snapshot().index();
         BackupWriter writer = snapshotIndex == 0
                 ? new BackupWriter(out, cluster)
@@ -45,7 +46,7 @@ public final class OfflineBackup {
         for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
             writer.write(entry);
         }
-        writer.finish();
+        writer.finish(isPolicyEnforced);
         return new Backup(cluster, writer.lastIndex(), writer.lastTerm(), writer.bytes(), snapshotIndex);
     }
 }

@@ -18,9 +18,12 @@ public record PolicyMarker(Disk disk, Path directory) {
         return disk.exists(directory.resolve(NAME));
     }
 
-    /** Returns whether the directory is a replica's, opened outside its host, and that host has the marker. */
-    public boolean existsOnHost() throws IOException {
-        Path host = HostLayout.hostOf(disk, directory);
+    /** Also looks on the host, if the directory is a replica's and is opened outside that host. */
+    public boolean existsHereOrOnHost() throws IOException {
+        if (exists()) {
+            return true;
+        }
+        Path host = HostLayout.hostIncludingTrashOf(disk, directory);
         return host != null && new PolicyMarker(disk, host).exists();
     }
 

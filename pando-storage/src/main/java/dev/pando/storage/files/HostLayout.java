@@ -26,7 +26,17 @@ public final class HostLayout {
 
     /** Returns the directory of the host that a replica's directory belongs to; null for any other directory. */
     public static @Nullable Path hostOf(Disk disk, Path directory) throws IOException {
-        Path host = hostAbove(disk, directory.normalize());
+        return hostOf(disk, directory, REPLICAS);
+    }
+
+    /** Like {@link #hostOf(Disk, Path)}, and also for a replica in the trash. */
+    public static @Nullable Path hostIncludingTrashOf(Disk disk, Path directory) throws IOException {
+        Path host = hostOf(disk, directory);
+        return host != null ? host : hostOf(disk, directory, TRASH);
+    }
+
+    private static @Nullable Path hostOf(Disk disk, Path directory, String folder) throws IOException {
+        Path host = hostAbove(disk, directory.normalize(), folder);
         boolean isReal = disk instanceof FileDisk || disk instanceof FileDiskForReading;
         if (host != null || !isReal) {
             return host;
@@ -36,12 +46,13 @@ public final class HostLayout {
                 disk,
                 disk.exists(directory)
                         ? directory.toRealPath()
-                        : directory.toAbsolutePath().normalize());
+                        : directory.toAbsolutePath().normalize(),
+                folder);
     }
 
-    private static @Nullable Path hostAbove(Disk disk, Path directory) throws IOException {
+    private static @Nullable Path hostAbove(Disk disk, Path directory, String folder) throws IOException {
         Path parent = directory.getParent();
-        Path host = parent != null && parent.endsWith(REPLICAS) ? parent.getParent() : null;
+        Path host = parent != null && parent.endsWith(folder) ? parent.getParent() : null;
         return host != null && disk.exists(host.resolve(IDENTITY)) ? host : null;
     }
 

@@ -10,6 +10,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogVisitor;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.files.HostLayout;
@@ -36,13 +37,15 @@ public final class OfflineDirectory implements AutoCloseable {
     private final ReplayedDirectory replayed;
     private final Disk disk;
     private final Path path;
+    private final PolicyMarker policy;
     private final List<Long> groups;
     private final Disk.Lock lock;
 
-    private OfflineDirectory(ReplayedDirectory replayed, List<Long> groups, Disk.Lock lock) {
+    private OfflineDirectory(ReplayedDirectory replayed, PolicyMarker policy, List<Long> groups, Disk.Lock lock) {
         this.replayed = replayed;
         this.disk = replayed.disk();
         this.path = replayed.path();
+        this.policy = policy;
         this.groups = groups;
         this.lock = lock;
     }
@@ -62,15 +65,19 @@ public final class OfflineDirectory implements AutoCloseable {
     public static OfflineDirectory open(Disk disk, Path path) throws IOException {
         ReplayedDirectory replayed = ReplayedDirectory.forReading(disk, path);
         try {
-            return open(replayed);
+            return open(disk, replayed);
         } catch (IOException | RuntimeException | Error e) {
             replayed.close();
             throw e;
         }
     }
 
-    /** The result closes {@code replayed}. */
-    static OfflineDirectory open(ReplayedDirectory replayed) throws IOException {
+    /**
+     * The result closes {@code replayed}.
+     *
+     * @param underlying the disk below the replay, on which a replica's host is visible
+     */
+    static OfflineDirectory open(Disk underlying, ReplayedDirectory replayed) throws IOException {
         Disk disk = replayed.disk();
         Path path = replayed.path();
         List<Long> groups = DataDirectory.groups(disk, path);
@@ -81,12 +88,22 @@ public final class OfflineDirectory implements AutoCloseable {
                     + " 'identity'.");
         }
         DataDirectory.checkHasBuiltInLog(disk, path);
-        return new OfflineDirectory(replayed, groups, DataDirectory.lock(disk, path));
+        return new OfflineDirectory(
+                replayed, new PolicyMarker(underlying, path), groups, DataDirectory.lock(disk, path));
     }
 
     /** Returns the directory's path, with which the paths in all results start. */
     public Path path() {
         return path;
+    }
+
+    /**
+     * Returns whether the member, or the replica's host, enforced an access policy in its last run.
+     *
+     * @since 0.8
+     */
+    public boolean wasPolicyEnforced() throws IOException {
+        return policy.existsHereOrOnHost();
     }
 
     /**

@@ -167,7 +167,7 @@ public final class OfflineHost {
             for (ReplicaRecord record : host.directory().records()) {
                 Path directory = host.directory().pathOf(record);
                 if (wouldResume(disk, record, directory)) {
-                    replicas.add(new HostVerification.Replica(record.group(), directory, verify(host, record)));
+                    replicas.add(new HostVerification.Replica(record.group(), directory, verify(disk, host, record)));
                 }
             }
             Path journal = host.directory().journalPath();
@@ -192,7 +192,7 @@ public final class OfflineHost {
                         && (record.member() != null || DataDirectory.holdsMember(disk, directory)));
     }
 
-    private static Verification verify(StoppedHost host, ReplicaRecord record) {
+    private static Verification verify(Disk disk, StoppedHost host, ReplicaRecord record) {
         Path directory = host.directory().pathOf(record);
         if (DataDirectory.hasCustomLog(host.directory().replicaDisk(), directory)) {
             Finding skipped = Finding.note(directory, 0, 0, "the log is in a custom log store, and was not checked.");
@@ -200,7 +200,7 @@ public final class OfflineHost {
                     List.of(new SurveyedFile(directory, 0, "replica", List.of(skipped))),
                     new TrialStart(null, 0, 0, List.of(), List.of()));
         }
-        try (OfflineDirectory replica = OfflineDirectory.open(ReplayedDirectory.of(host, record, true))) {
+        try (OfflineDirectory replica = OfflineDirectory.open(disk, ReplayedDirectory.of(host, record, true))) {
             return replica.verify();
         } catch (IOException e) {
             return new Verification(List.of(), new TrialStart(Failures.messageOf(e), 0, 0, List.of(), List.of()));
