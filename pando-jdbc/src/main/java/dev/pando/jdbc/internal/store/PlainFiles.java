@@ -4,9 +4,11 @@ import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.storage.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Comparator;
@@ -39,7 +41,10 @@ public final class PlainFiles {
         }
     }
 
-    /** Writes a snapshot to a new file, without Pando's tables. The file appears only once it is complete and synced. */
+    /**
+     * Writes a snapshot to a new file, without Pando's tables and without any trace of deleted rows. The file appears
+     * only once it is complete and synced.
+     */
     public static void export(Snapshot snapshot, Path target) throws SQLException, IOException {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString(), null, "the file already exists");
@@ -47,16 +52,22 @@ public final class PlainFiles {
         Path scratch = Files.createTempDirectory(target.toAbsolutePath().getParent(), "pando-export-");
         try {
             Path file = PrivateFiles.createFile(scratch.resolve(DatabaseFiles.DATA)); // SQLite keeps its mode
+            Path pages = scratch.resolve("pages.db");
             snapshot.read(() -> {
-                copy(snapshot.connection(), file);
+                copy(snapshot.connection(), pages);
                 return true;
             });
             snapshot.requireOwnContent();
-            try (SQLiteConnection copy = open(file, new Properties());
+            try (SQLiteConnection copy = open(pages, new Properties());
                     Statement statement = copy.createStatement()) {
-                statement.execute("PRAGMA journal_mode = DELETE");
+                statement.execute("PRAGMA journal_mode = OFF");
+                statement.execute("PRAGMA synchronous = OFF");
                 statement.execute("DROP TABLE IF EXISTS pando_agenda");
-                statement.execute("DROP TABLE pando_records"); // its commit syncs the file
+                statement.execute("DROP TABLE pando_records");
+                DeletedRows.writeWithout(copy, file);
+            }
+            try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                written.force(true);
             }
             Files.move(file, target);
         } finally {
