@@ -37,7 +37,14 @@ public class PandoAutoConfiguration {
             PandoProperties properties,
             ObjectProvider<RaftOptionsCustomizer> customizers,
             ObjectProvider<SslBundles> bundles,
-            ObjectProvider<Authorizer> authorizer) {
+            ObjectProvider<Authorizer> authorizer,
+            Environment environment) {
+        TimeProperties.requireUnits(
+                environment,
+                "pando.election-timeout",
+                "pando.join-timeout",
+                "pando.append-timeout",
+                "pando.retain-age");
         RaftOptions options = new ConfiguredOptions(properties, bundles::getIfUnique).options();
         for (RaftOptionsCustomizer customizer : customizers.orderedStream().toList()) {
             options = customizer.customize(options);

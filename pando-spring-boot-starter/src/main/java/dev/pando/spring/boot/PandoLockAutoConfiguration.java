@@ -22,6 +22,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.core.task.TaskExecutor;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.TaskScheduler;
@@ -43,7 +44,11 @@ public class PandoLockAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     FencedLocks pandoFencedLocks(
-            ReplicatedLock locks, LockProperties properties, ConfigurableListableBeanFactory beans) {
+            ReplicatedLock locks,
+            LockProperties properties,
+            ConfigurableListableBeanFactory beans,
+            Environment environment) {
+        TimeProperties.requireUnits(environment, "pando.lock.lease");
         closeAfterExecutors("pandoFencedLocks", beans);
         try {
             return FencedLocks.of(locks, owner(properties, beans), properties.lease());
