@@ -72,7 +72,8 @@ public record Readiness(State state, String reason) {
          */
         STUCK,
         /**
-         * The application's release cannot use the rows of a service's table. Other members list this one as stuck.
+         * The application's release cannot use the rows of a service's table, or has other settings for dates than its
+         * SQLite database. Other members list this one as stuck.
          *
          * @since 0.7
          */

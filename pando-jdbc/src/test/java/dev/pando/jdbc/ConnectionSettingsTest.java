@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -167,6 +170,34 @@ final class ConnectionSettingsTest {
 
         assertThat(rows(db, "PRAGMA query_only = 0", "INSERT INTO t VALUES (2)", "SELECT v FROM t"))
                 .isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void explicitReadOnlyRejectsWritesAfterSetReadOnly(boolean isAutoCommit) throws SQLException {
+        rows(db, "INSERT INTO t VALUES (1)");
+        try (Connection report = DriverManager.getConnection(source.getUrl() + "&jdbc.explicit_readonly=true")) {
+            PreparedStatement prepared = report.prepareStatement("DELETE FROM t RETURNING v");
+            report.setReadOnly(true);
+            report.setAutoCommit(isAutoCommit);
+
+            failsWith("25006", prepared::executeQuery);
+            failsWith("25006", () -> rows(report, "PRAGMA query_only = OFF", "DROP TABLE t"));
+            failsWith("25006", () -> rows(report, "PRAGMA user_version = 1"));
+
+            report.setAutoCommit(true);
+            report.setReadOnly(false);
+            assertThat(rows(report, "INSERT INTO t VALUES (2)", "SELECT v FROM t"))
+                    .isEqualTo("1 2");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secure_delete = ON", "foreign_key = ON", "foreign_keys = enabled", "busy_timeout = '5s'"})
+    void pragmaThatCannotTakeEffectIsRejectedByName(String assignment) {
+        assertThatThrownBy(() -> rows(db, "PRAGMA " + assignment))
+                .isInstanceOf(SQLFeatureNotSupportedException.class)
+                .hasMessageContaining(assignment.substring(0, assignment.indexOf(' ')));
     }
 
     @Test

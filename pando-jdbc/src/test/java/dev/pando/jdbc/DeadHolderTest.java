@@ -171,7 +171,8 @@ final class DeadHolderTest {
         Writer(String address, String place) throws IOException {
             this.address = address;
             this.url = "jdbc:pando:" + dir.resolve("data" + writers.size()) + "?lease=10m&busy_timeout="
-                    + RealClock.TIMEOUT_MS + "&election-timeout=" + RealClock.ELECTION_TIMEOUT.toMillis() + "&" + place;
+                    + RealClock.TIMEOUT_MS + "&election-timeout=" + RealClock.ELECTION_TIMEOUT.toMillis() + "ms&"
+                    + place;
             launch();
         }
 

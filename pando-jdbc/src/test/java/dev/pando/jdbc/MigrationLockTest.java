@@ -10,7 +10,6 @@ import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.ServiceClient;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -36,8 +35,8 @@ final class MigrationLockTest {
     void start(@TempDir Path dir) throws SQLException {
         cluster = new ThreeMembers(dir, "10m");
         tool = cluster.connect(1);
-        local = DriverManager.getConnection(cluster.urls.get(1) + "&busy_timeout=0");
-        remote = DriverManager.getConnection(cluster.urls.get(2) + "&busy_timeout=0");
+        local = cluster.connect(1, /* busyTimeoutMs= */ 0);
+        remote = cluster.connect(2, /* busyTimeoutMs= */ 0);
         rows(tool, "CREATE TABLE t AS SELECT 1 AS v");
         tool.setClientInfo(Database.KEEP_LOCK, "true");
     }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -51,7 +50,7 @@ final class OutageTest {
     }
 
     private static Connection connect(int busyTimeoutMs) throws SQLException {
-        return DriverManager.getConnection(cluster.urls.get(2) + "&busy_timeout=" + busyTimeoutMs);
+        return cluster.connect(2, busyTimeoutMs);
     }
 
     @Test

@@ -29,6 +29,11 @@ final class ThreeMembers implements AutoCloseable {
         return DriverManager.getConnection(urls.get(index));
     }
 
+    Connection connect(int index, long busyTimeoutMs) throws SQLException {
+        return DriverManager.getConnection(
+                urls.get(index).replace("busy_timeout=60000", "busy_timeout=" + busyTimeoutMs));
+    }
+
     Member memberAt(int index) {
         return EmbeddedMember.of(DriverUrl.parse(urls.get(index), new Properties()))
                 .member();

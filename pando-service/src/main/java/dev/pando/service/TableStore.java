@@ -92,7 +92,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     }
 
     @Override
-    public List<byte[]> upkeep(int maxChangeBytes) {
+    public List<byte[]> upkeep(int maxChangeBytes, int protocolLevel) {
         List<byte[]> effects = new ArrayList<>();
         for (Row row : indexes.hasWork() ? indexes.upkeep() : List.<Row>of()) {
             boolean fits = Changes.encode(List.of(row)).length <= maxChangeBytes;

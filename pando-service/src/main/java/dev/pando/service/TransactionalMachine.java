@@ -120,7 +120,8 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
             migrate(next);
             return false;
         }
-        for (byte[] changes : store.upkeep(basis.maxEffectBytes() - Effect.MAX_OVERHEAD_BYTES)) {
+        int maxChangeBytes = basis.maxEffectBytes() - Effect.MAX_OVERHEAD_BYTES;
+        for (byte[] changes : store.upkeep(maxChangeBytes, leader.protocolLevel())) {
             next.addOwn(Effect.UPKEEP, changes);
         }
         next.reviewLock(store);

@@ -55,7 +55,7 @@ final class OpenTables implements AutoCloseable, Attempt {
 
     /** Records this release's shapes, as a leader does before its first batch. */
     void lead() {
-        batch.addAll(store.upkeep(Integer.MAX_VALUE));
+        batch.addAll(store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 7));
         commit();
     }
 

@@ -8,6 +8,7 @@ import dev.pando.service.TransactionalStore;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
+import dev.pando.sqlite.internal.connection.UrlParameters;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import dev.pando.sqlite.internal.migration.MigrationCode;
 import dev.pando.sqlite.internal.migration.Script;
@@ -52,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sqlite
         implements TransactionalStore<Connection, Connection>, Function<MachineContext, Store<Connection, Connection>> {
+    private static final String URL_PREFIX = "jdbc:sqlite:";
+
     /** The migrations with a stated version. The schema has version 0. */
     private final NavigableMap<Integer, DeclaredMigration> numbered;
 
@@ -63,6 +66,9 @@ public final class Sqlite
 
     private final DatabaseOptions options;
 
+    /** Whether the application has chosen the setting of foreign keys, also by adopting an old URL's default. */
+    private final boolean statesForeignKeys;
+
     /** A migration in Java, which follows the rules for the handler of a command. */
     @FunctionalInterface
     public interface Migration {
@@ -73,11 +79,13 @@ public final class Sqlite
             NavigableMap<Integer, DeclaredMigration> numbered,
             List<DeclaredMigration> files,
             @Nullable String lastImported,
-            DatabaseOptions options) {
+            DatabaseOptions options,
+            boolean statesForeignKeys) {
         this.numbered = numbered;
         this.files = files;
         this.lastImported = lastImported;
         this.options = options;
+        this.statesForeignKeys = statesForeignKeys;
     }
 
     /**
@@ -85,14 +93,15 @@ public final class Sqlite
      *
      * @param sql statements that are separated by semicolons. They do not run on an imported database, but must
      *     describe it
-     * @throws IllegalArgumentException if the script rolls back, or attaches a database
+     * @throws IllegalArgumentException if the script rolls back, attaches a database, or has a placeholder
      */
     public static Sqlite schema(String sql) {
         return new Sqlite(
                 new TreeMap<>(Map.of(0, new DeclaredMigration("", new Script(sql)))),
                 List.of(),
                 null,
-                DatabaseOptions.DEFAULT);
+                DatabaseOptions.DEFAULT,
+                false);
     }
 
     /**
@@ -101,14 +110,15 @@ public final class Sqlite
      * except that they leave out any version that you pass to {@link #migration(int, Migration)}.
      *
      * @param folder such as {@code db/migration}, in the layout of Flyway, Prisma, Drizzle or a similar tool
-     * @throws IllegalArgumentException if the folder has no migration, or a file whose place or content is unclear
+     * @throws IllegalArgumentException if the folder has no migration, or a file whose place or content is unclear,
+     *     such as one with a placeholder
      * @since 0.6
      */
     public static Sqlite migrations(String folder) {
         Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .getCallerClass();
         MigrationFolder found = new MigrationFolder(folder, ClassPathFolder.read(folder, caller));
-        return new Sqlite(new TreeMap<>(), found.migrations(), null, DatabaseOptions.DEFAULT);
+        return new Sqlite(new TreeMap<>(), found.migrations(), null, DatabaseOptions.DEFAULT, false);
     }
 
     /**
@@ -140,7 +150,7 @@ public final class Sqlite
         }
         NavigableMap<Integer, DeclaredMigration> more = new TreeMap<>(numbered);
         more.put(version, new DeclaredMigration("", code));
-        return new Sqlite(more, files, lastImported, options);
+        return new Sqlite(more, files, lastImported, options, statesForeignKeys);
     }
 
     /**
@@ -151,7 +161,7 @@ public final class Sqlite
      * @since 0.6
      */
     public Sqlite importedAt(String migration) {
-        return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"), options);
+        return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"), options, statesForeignKeys);
     }
 
     /**
@@ -162,19 +172,22 @@ public final class Sqlite
      * @since 0.6
      */
     public Sqlite withoutForeignKeys() {
-        return with(options.withForeignKeys(false));
+        return new Sqlite(numbered, files, lastImported, options.withForeignKeys(false), true);
     }
 
     /**
-     * Adopts the properties with which an application has opened sqlite-jdbc, for a transactional service. Pando honours
-     * those that change results, such as {@code date_class} and {@code foreign_keys}, and ignores those that only tune
-     * the driver. {@code docs/reference/sql.md} lists them.
+     * Adopts the properties with which an application has opened sqlite-jdbc, and that driver's defaults, for a
+     * transactional service. Foreign keys are therefore off unless {@code foreign_keys} turns them on. A property that
+     * only tunes the driver has no effect. The cluster records the properties for dates, and a member with other ones
+     * runs no handler. {@code docs/reference/sql.md} lists them all.
      *
-     * @throws IllegalArgumentException naming each property that is unknown, or that Pando cannot honour
+     * @throws IllegalArgumentException naming each property that is unknown or invalid, or that Pando cannot honour
      * @since 0.7
      */
     public Sqlite properties(Properties properties) {
-        return with(DriverProperties.apply(properties, options));
+        Map<String, String> values = new TreeMap<>();
+        UrlParameters.addAll(properties, values);
+        return adopt(values);
     }
 
     /**
@@ -184,7 +197,15 @@ public final class Sqlite
      * @since 0.7
      */
     public Sqlite propertiesOf(String url) {
-        return properties(DriverProperties.ofUrl(url));
+        if (!url.strip().regionMatches(true, 0, URL_PREFIX, 0, URL_PREFIX.length())) {
+            throw new IllegalArgumentException("The URL must begin with " + URL_PREFIX);
+        }
+        return adopt(UrlParameters.of(url));
+    }
+
+    private Sqlite adopt(Map<String, String> properties) {
+        DatabaseOptions base = statesForeignKeys ? options : options.withForeignKeys(false);
+        return new Sqlite(numbered, files, lastImported, DriverProperties.apply(properties, base), true);
     }
 
     /**
@@ -224,7 +245,7 @@ public final class Sqlite
     }
 
     private Sqlite with(DatabaseOptions changed) {
-        return new Sqlite(numbered, files, lastImported, changed);
+        return new Sqlite(numbered, files, lastImported, changed, statesForeignKeys);
     }
 
     /**
@@ -266,7 +287,8 @@ public final class Sqlite
         }
         if (!options.enforcesForeignKeys()) {
             throw new IllegalArgumentException(
-                    "withoutForeignKeys() needs Service.transactional(). With onStore(), foreign keys are always on.");
+                    "withoutForeignKeys() needs Service.transactional(), and so do properties without foreign_keys=on."
+                            + " With onStore(), foreign keys are always on.");
         }
         if (!options.equals(DatabaseOptions.DEFAULT)) {
             throw new IllegalArgumentException("Properties, functions and collations need Service.transactional().");
@@ -291,7 +313,7 @@ public final class Sqlite
             }
             all.put(version, file);
         }
-        return new RecordedStore.Provider(all, importedVersion(all), options);
+        return new RecordedStore.Provider(all, importedVersion(all), options, statesForeignKeys);
     }
 
     private OptionalInt importedVersion(NavigableMap<Integer, DeclaredMigration> all) {

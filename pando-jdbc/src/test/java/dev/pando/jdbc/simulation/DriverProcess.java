@@ -68,7 +68,7 @@ final class DriverProcess {
 
     Connection connect(Duration busyTimeout, Consistency consistency) throws SQLException {
         Connection connection = database.connect(
-                new ConnectionOptions("jdbc:pando:", false, 0, busyTimeout, Duration.ofSeconds(30), consistency));
+                new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency));
         opened.add(connection);
         return connection;
     }

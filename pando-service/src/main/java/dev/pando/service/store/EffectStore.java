@@ -91,7 +91,7 @@ public interface EffectStore<W, V> extends OpenStore {
     void apply(byte[] changes, long dateMs);
 
     /** Evaluates the changes that the store itself needs at the start of a batch, each within a size. */
-    default List<byte[]> upkeep(int maxChangeBytes) {
+    default List<byte[]> upkeep(int maxChangeBytes, int protocolLevel) {
         return List.of();
     }
 

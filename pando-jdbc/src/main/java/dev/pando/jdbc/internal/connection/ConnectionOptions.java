@@ -1,20 +1,16 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.Consistency;
+import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import java.time.Duration;
 
 /**
  * The options in which the connections of one member may differ.
  *
- * @param settings the bits of each pragma that is on at first
+ * @param sql the properties of sqlite-jdbc, with which the connection starts
  * @param busyTimeout how long a call waits for the write lock, or for the cluster
  * @param statementTimeout how long a statement may run on the writing connection, where it delays applying
  * @param consistency how recent the state must be that a transaction without the write lock reads
  */
 public record ConnectionOptions(
-        String url,
-        boolean hasForeignKeys,
-        int settings,
-        Duration busyTimeout,
-        Duration statementTimeout,
-        Consistency consistency) {}
+        String url, DatabaseOptions sql, Duration busyTimeout, Duration statementTimeout, Consistency consistency) {}

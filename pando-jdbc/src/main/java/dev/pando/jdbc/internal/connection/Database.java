@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.connection;
 import dev.pando.Consistency;
 import dev.pando.CorruptStoreException;
 import dev.pando.Member;
+import dev.pando.RaftException;
 import dev.pando.Readiness;
 import dev.pando.internal.service.AppliedBarrier;
 import dev.pando.internal.service.OutsideEditException;
@@ -34,9 +35,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the connections of one member share. Thread-safe. */
 public final class Database {
+    private static final Logger log = LoggerFactory.getLogger(Database.class);
+
     /**
      * The client info with which a connection keeps the write lock between its transactions. See {@link
      * dev.pando.jdbc.internal.transaction.MigrationLock}.
@@ -116,7 +121,10 @@ public final class Database {
         return client.readAsync(new DriverService.Holder(), consistency);
     }
 
-    /** Returns the open store. While the member replaces it, this waits. It fails if the member has stopped or halted. */
+    /**
+     * Returns the open store. While the member replaces it, this waits. It fails if the member has stopped or halted, or
+     * if the cluster stores dates in another form than the connections.
+     */
     DriverStore store(CallLimits limits) throws SQLException {
         DriverStore latest = view.stores().get();
         while (!latest.equals(caughtUp) || latest.writer.isClosed()) {
@@ -124,7 +132,38 @@ public final class Database {
             caughtUp = latest;
             latest = view.stores().get();
         }
+        String objection = latest.dates.objectionTo(options.dates());
+        if (objection != null) {
+            throw new SQLException(objection, "55000");
+        }
         return latest;
+    }
+
+    /**
+     * Checks the date settings when the member starts, so that a mistake does not wait for the first statement.
+     *
+     * @throws IllegalArgumentException if the cluster has recorded other ones
+     */
+    public void requireClusterDates() {
+        awaitRecordedDates();
+        String objection = view.stores().get().dates.objectionTo(options.dates());
+        if (objection != null) {
+            throw new IllegalArgumentException(objection);
+        }
+    }
+
+    /** Lets the leader record its date settings, if that is due. */
+    private void awaitRecordedDates() {
+        int level = view.member().committedProtocolLevel();
+        if (view.stores().get().dates.changesAt(level).isEmpty()) {
+            return;
+        }
+        try {
+            client.submit(new DriverService.Unlock("no owner")); // any command makes the leader evaluate a batch
+            String unusedHolder = client.read(new DriverService.Holder());
+        } catch (RaftException e) {
+            log.debug("Could not wait for the cluster's date settings. Each statement checks them.", e);
+        }
     }
 
     /** Returns once the local store has every commit that was acknowledged before the call, unless it is local. */

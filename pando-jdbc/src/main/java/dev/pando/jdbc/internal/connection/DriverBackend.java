@@ -9,18 +9,13 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.HandlerScope;
-import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.core.Codes;
 
 /**
  * Runs the statements of one connection, each in its {@link SqlTransaction}. The JDBC layer of {@code pando-sqlite} calls
@@ -30,10 +25,6 @@ import org.sqlite.core.Codes;
  * therefore only a stand-in, on an empty database of the connection's own.
  */
 final class DriverBackend implements Backend {
-    /** The pragmas that read a setting of this connection, which no snapshot has. */
-    private static final Pattern OWN_SETTING = Pattern.compile(
-            "(?i)PRAGMA\\s+(?:\\w+\\.)?(foreign_keys|recursive_triggers|legacy_alter_table|query_only|busy_timeout)\\s*;?");
-
     /** A query without these words reads no table. */
     private static final Pattern TABLE_ACCESS = Pattern.compile("(?i)\\b(FROM|IN)\\b");
 
@@ -43,14 +34,12 @@ final class DriverBackend implements Backend {
     private final Database database;
     private final ConnectionOptions options;
     private final CallLimits limits;
+    private final ConnectionPragmas pragmas;
     private final SqlTransaction.Context context;
     private final Runnable onClose;
 
-    private boolean hasForeignKeys;
-    private int settings;
     private long lastRowId;
     private long changedRows;
-    private boolean isQueryOnly;
 
     private boolean isReadOnly;
     private boolean isInTransaction;
@@ -77,8 +66,7 @@ final class DriverBackend implements Backend {
         OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
         this.context = new SqlTransaction.Context(database, options, limits, snapshots);
         this.onClose = onClose;
-        this.hasForeignKeys = options.hasForeignKeys();
-        this.settings = options.settings();
+        this.pragmas = new ConnectionPragmas(options, limits);
     }
 
     private interface Work<T> {
@@ -94,8 +82,7 @@ final class DriverBackend implements Backend {
     }
 
     private SqlTransaction newTransaction() {
-        Recording.State start = new Recording.State(hasForeignKeys, settings, lastRowId, changedRows);
-        return new SqlTransaction(context, start, migration);
+        return new SqlTransaction(context, pragmas.stateWith(lastRowId, changedRows), migration);
     }
 
     private SqlTransaction openTransaction() {
@@ -209,37 +196,17 @@ final class DriverBackend implements Backend {
     @Override
     @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public @Nullable Rows report(Compiled statement, List<@Nullable Object> values) throws SQLException {
-        Matcher pragma = OWN_SETTING.matcher(statement.parsed.text());
-        if (pragma.matches()) {
-            String name = pragma.group(1).toLowerCase(Locale.ROOT);
-            Rows.Column column = Rows.Column.ofInteger(name.equals("busy_timeout") ? "timeout" : name);
-            return new Rows(List.of(column), List.of(Collections.<@Nullable Object>singletonList(valueOf(name))));
+        Optional<Rows> own = pragmas.run(statement.parsed);
+        if (own.isPresent()) {
+            return own.get();
         }
         return run(current -> current.read(Step.reading(statement.parsed.text(), values, 0), locksForReads()))
                 .rows();
     }
 
-    private long valueOf(String pragma) {
-        return switch (pragma) {
-            case "busy_timeout" -> limits.busyTimeout().toMillis();
-            case "query_only" -> isQueryOnly ? 1 : 0;
-            case "foreign_keys" -> hasForeignKeys ? 1 : 0;
-            default -> Setting.valueOf(pragma.toUpperCase(Locale.ROOT)).isOnIn(settings) ? 1 : 0;
-        };
-    }
-
     @Override
-    public void beforeStatement(ParsedSql statement) throws SQLException {
+    public void beforeStatement() {
         statementsBefore = statements;
-        if (isQueryOnly && statement.isWrite()) {
-            throw new SQLException("attempt to write a readonly database", "25006", Codes.SQLITE_READONLY);
-        }
-        String argument = statement.argument();
-        if (statement.kind() == ParsedSql.Kind.IGNORED && argument.startsWith("QUERY_ONLY=")) {
-            isQueryOnly = argument.endsWith("1");
-        } else if (statement.kind() == ParsedSql.Kind.REPORT && argument.matches("BUSY_TIMEOUT=\\d{1,9}")) {
-            limits.setBusyTimeout(Duration.ofMillis(Long.parseLong(argument.split("=", 2)[1])));
-        }
     }
 
     @Override
@@ -314,14 +281,12 @@ final class DriverBackend implements Backend {
         if (isInTransaction) {
             defer(backend -> backend.set(setting, isOn));
         }
-        if (setting != Setting.DEFER_FOREIGN_KEYS) { // that one ends with its transaction
-            settings = setting.switchedIn(settings, isOn);
-        }
+        pragmas.set(setting, isOn);
     }
 
     @Override
     public void wantForeignKeys(boolean isOn) {
-        hasForeignKeys = isOn;
+        pragmas.setForeignKeys(isOn);
     }
 
     @Override
@@ -403,7 +368,12 @@ final class DriverBackend implements Backend {
         return isReadOnly;
     }
 
-    /** A transaction with this hint reads without the lock. As on plain SQLite, it may still write. */
+    @Override
+    public boolean enforcesReadOnly() {
+        return options.sql().enforcesReadOnly();
+    }
+
+    /** A transaction with this hint reads without the lock. */
     @Override
     public void hintReadOnly(boolean hint) {
         isReadOnly = hint;

@@ -4,7 +4,7 @@ import dev.pando.Consistency;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
-import dev.pando.sqlite.internal.connection.Extensions;
+import dev.pando.sqlite.internal.connection.UrlParameters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A parsed URL, together with the properties that came with it. Immutable.
  *
  * @param member the options of the member, by name. All URLs of one directory must have the same ones
- * @param database has the properties for dates, in which all URLs of one directory must agree too
  */
-public record DriverUrl(
-        Path directory, Map<String, String> member, DatabaseOptions database, ConnectionOptions connection) {
+public record DriverUrl(Path directory, Map<String, String> member, ConnectionOptions connection) {
     public static final String PREFIX = "jdbc:pando:";
 
     /** The form that the metadata reports. jOOQ has no extension point, and chooses its dialect by this word. */
@@ -34,10 +34,24 @@ public record DriverUrl(
     /** Longer than a lease and an election together, unlike sqlite-jdbc's default. */
     private static final String DEFAULT_BUSY_TIMEOUT_MS = "30000";
 
-    /** Returns the options with which the handlers of declared commands run. */
-    public DatabaseOptions forHandlers() {
-        return new DatabaseOptions(
-                connection.hasForeignKeys(), connection.settings(), database.dateProperties(), database.extensions());
+    private static final String MEMBER_OPTION = "(?:" + String.join("|", MemberOptions.NAMES) + ")";
+
+    /** Finds an option that has become a part of the directory's name. */
+    private static final Pattern MISPLACED_OPTION =
+            Pattern.compile("[;&,:#\\s][\\w.-]+=|/" + MEMBER_OPTION + "=|[;&]" + MEMBER_OPTION + "\\s*(?=[;&]|$)");
+
+    /** Spring leaves a placeholder in a URL if it has no value for it. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
+
+    /** Returns the options of the store, and of the handlers of declared commands. */
+    public DatabaseOptions database() {
+        return connection.sql();
+    }
+
+    /** Returns whether another URL of the same directory can share this one's member. */
+    boolean sharesMemberWith(DriverUrl other) {
+        return member.equals(other.member)
+                && database().dates().equals(other.database().dates());
     }
 
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
@@ -45,47 +59,73 @@ public record DriverUrl(
         if (!url.startsWith(PREFIX)) {
             throw new IllegalArgumentException("The URL must begin with " + PREFIX);
         }
+        Matcher placeholder = PLACEHOLDER.matcher(url);
+        if (placeholder.find()) {
+            throw new IllegalArgumentException(
+                    "The URL has the placeholder " + placeholder.group() + ", which was not replaced. Define it.");
+        }
         String rest = url.substring(url.startsWith(LONG_PREFIX) ? LONG_PREFIX.length() : PREFIX.length());
-        String[] parts = rest.split("\\?", 2);
-        if (parts[0].isBlank() || parts[0].matches("(:memory:|:resource:|file:|//).*")) {
+        Path directory = directoryOf(rest.split("\\?", 2)[0].strip());
+        Map<String, String> all = UrlParameters.of(rest);
+        UrlParameters.addAll(given, all);
+        Map<String, String> member = removeMemberOptions(all);
+        String statementTimeout = Objects.requireNonNullElse(all.remove(STATEMENT_TIMEOUT), "30s");
+        String busyTimeout = Objects.requireNonNullElse(all.remove(BUSY_TIMEOUT), DEFAULT_BUSY_TIMEOUT_MS);
+        String consistency = Objects.requireNonNullElse(all.remove(CONSISTENCY), "linearizable");
+        DatabaseOptions plain = DatabaseOptions.DEFAULT.withForeignKeys(false); // as in sqlite-jdbc
+        ConnectionOptions connection = new ConnectionOptions(
+                LONG_PREFIX + rest,
+                DriverProperties.apply(all, plain),
+                busyTimeoutOf(busyTimeout),
+                MemberOptions.durationOf(STATEMENT_TIMEOUT, statementTimeout),
+                consistencyOf(consistency));
+        return new DriverUrl(directory, member, connection);
+    }
+
+    /** A mistake here would start an empty database in another directory. */
+    private static Path directoryOf(String path) {
+        if (path.isEmpty() || path.matches("(:memory:|:resource:|file:|//).*")) {
             throw new IllegalArgumentException(
                     "The URL must name the member's data directory, as in " + PREFIX + "./data.");
         }
-        if (parts[0].matches(".*[;&][\\w-]+=.*")) {
-            throw new IllegalArgumentException("Options must follow the directory after a question mark, as in "
-                    + PREFIX + "./data?lease=5s&consistency=local.");
+        if (path.startsWith("~/")) {
+            throw new IllegalArgumentException(
+                    "The URL's directory " + path + " begins with ~, which only a shell expands. Write its full path.");
         }
-        Properties all = DriverProperties.ofParameters(parts.length == 1 ? "" : parts[1]);
-        given.stringPropertyNames().forEach(name -> all.put(name, given.getProperty(name))); // includes the defaults
-        given.forEach((name, value) -> all.put(name.toString(), value.toString()));
+        Matcher option = MISPLACED_OPTION.matcher(path);
+        if (option.find()) {
+            throw new IllegalArgumentException("The URL's directory contains '" + option.group() + "'. Options must"
+                    + " follow the directory after a question mark, as in " + PREFIX
+                    + "./data?lease=5s&consistency=local.");
+        }
+        return Path.of(path).toAbsolutePath().normalize();
+    }
+
+    private static Map<String, String> removeMemberOptions(Map<String, String> all) {
         Map<String, String> member = new TreeMap<>();
         for (String name : MemberOptions.NAMES) {
-            Object value = all.remove(name);
-            if (value != null) {
-                member.put(name, value.toString().strip());
+            String value = all.remove(name);
+            if (value == null) {
+                continue;
             }
+            if (value.isEmpty()) { // an unset variable must not turn on found or insecure
+                throw new IllegalArgumentException("The option " + name + " is empty. Give it a value, or remove it.");
+            }
+            member.put(name, value);
         }
-        Object statementTimeout = Objects.requireNonNullElse(all.remove(STATEMENT_TIMEOUT), "30s");
-        Object consistency = Objects.requireNonNullElse(all.remove(CONSISTENCY), "linearizable");
-        Duration busyTimeout =
-                MemberOptions.durationOf(BUSY_TIMEOUT, all.getProperty(BUSY_TIMEOUT, DEFAULT_BUSY_TIMEOUT_MS));
-        DatabaseOptions plain = DatabaseOptions.DEFAULT.withForeignKeys(false); // as in sqlite-jdbc
-        DatabaseOptions chosen = DriverProperties.apply(all, plain);
-        ConnectionOptions connection = new ConnectionOptions(
-                LONG_PREFIX + rest,
-                chosen.enforcesForeignKeys(),
-                chosen.settings(),
-                busyTimeout,
-                MemberOptions.durationOf(STATEMENT_TIMEOUT, statementTimeout.toString()),
-                consistencyOf(consistency.toString()));
-        DatabaseOptions database = new DatabaseOptions(false, 0, chosen.dateProperties(), Extensions.NONE);
-        return new DriverUrl(
-                Path.of(parts[0].strip()).toAbsolutePath().normalize(), Map.copyOf(member), database, connection);
+        return Map.copyOf(member);
+    }
+
+    /** As in sqlite-jdbc, a plain number counts milliseconds. */
+    private static Duration busyTimeoutOf(String value) {
+        return value.matches("\\d{1,10}")
+                ? Duration.ofMillis(Long.parseLong(value))
+                : MemberOptions.durationOf(BUSY_TIMEOUT, value);
     }
 
     private static Consistency consistencyOf(String value) {
         try {
-            return Consistency.valueOf(value.strip().toUpperCase(Locale.ROOT));
+            return Consistency.valueOf(value.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "The option " + CONSISTENCY + " must be linearizable, lease or local, but is '" + value + "'.", e);

@@ -65,7 +65,7 @@ public final class EmbeddedMember {
 
     /** Returns the declaration of the store that this member's connections use. */
     public DriverProvider database(DriverUrl url) {
-        return new DriverProvider(DriverService.SERVICE, url.forHandlers(), this::onOpen, this::committedLevel);
+        return new DriverProvider(DriverService.SERVICE, url.database(), this::onOpen, this::committedLevel);
     }
 
     private int committedLevel() {
@@ -114,8 +114,7 @@ public final class EmbeddedMember {
         } finally {
             mutex.unlock();
         }
-        if (!current.url.member().equals(url.member())
-                || !current.url.database().equals(url.database())) {
+        if (!current.url.sharesMemberWith(url)) {
             throw new IllegalArgumentException("The member in " + url.directory() + " already runs with other options."
                     + " Use the same ones as in " + current.url.connection().url()
                     + ", or call PandoDriver.stop() first.");
@@ -177,6 +176,7 @@ public final class EmbeddedMember {
             member.awaitReady(raft.joinTimeout());
             EarlierRuns.unlock(member, stores);
             Database database = new Database(member, stores, url.database(), raft.maxEntryBytes(), lease);
+            database.requireClusterDates();
             Thread hook = new Thread(() -> stopAfterPool(database), "pando-jdbc-shutdown");
             if (framework == null) {
                 addHook(hook);

@@ -16,10 +16,12 @@ import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.store.SharedStore;
+import dev.pando.sqlite.internal.changes.DateSettings;
 import dev.pando.sqlite.internal.changes.DriverChanges;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.sqlite.internal.transactional.RecordedDatabase;
+import dev.pando.sqlite.internal.transactional.RecordedDates;
 import dev.pando.sqlite.internal.transactional.SqlAgenda;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -45,6 +47,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     public final SharedWriter writer;
     public final Snapshots snapshots;
+    public final RecordedDates dates;
 
     private final RecordedDatabase database;
     private final boolean handlersHaveForeignKeys;
@@ -66,6 +69,9 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     /** The state after the running batch so far. */
     private Head batchHead;
+
+    /** The state on which the leader decides about the commits of the next batch. */
+    private Head evaluatedHead;
 
     private volatile Runnable lockListener = () -> {};
 
@@ -90,6 +96,8 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         batchLock = lock;
         batchHead = Head.decode(records.read(Head.RECORD));
         head = batchHead;
+        evaluatedHead = head;
+        dates = new RecordedDates(options.dates(), records);
     }
 
     public WriteLock lock() {
@@ -121,11 +129,28 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         return new LockStatus(holder, heldMs, Math.max(0, current.queue().size() - 1));
     }
 
+    @Override
+    public @Nullable String objection() {
+        return dates.objection();
+    }
+
     // Evaluating
+
+    /**
+     * A record of the date settings counts as a commit, so that no transaction from before it is accepted unchecked. The
+     * first record waits until no transaction has the lock.
+     */
+    @Override
+    public List<byte[]> upkeep(int maxChangeBytes, int protocolLevel) {
+        boolean mayRecord = dates.hasRecord() || lock.holder().isEmpty();
+        List<byte[]> changes = mayRecord ? dates.changesAt(protocolLevel) : List.of();
+        evaluatedHead = changes.isEmpty() ? head : head.afterHandler();
+        return changes;
+    }
 
     @Override
     public byte[] beginEvaluation(Attendance members, long timeMs) {
-        decisions = new Decisions(writer, handlersHaveForeignKeys, members, head, lock);
+        decisions = new Decisions(writer, handlersHaveForeignKeys, members, evaluatedHead, lock);
         return decisions.removeDeadOwners(timeMs);
     }
 
@@ -150,6 +175,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public byte[] evaluate(Attempt attempt, Update<Connection> handler) throws Exception {
+        dates.requireNoObjection();
         return decisions().runHandler(attempt, handler);
     }
 
@@ -181,6 +207,11 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public void apply(byte[] encoded, long leaderDateMs) {
+        if (encoded[0] == DateSettings.FORMAT) {
+            dates.apply(encoded);
+            applyCommit(new byte[0], /* dateMs= */ 0, batchHead.afterHandler());
+            return;
+        }
         if (encoded[0] != DriverChanges.FORMAT) { // a handler's changes
             applyCommit(encoded, leaderDateMs, batchHead.afterHandler());
             return;
@@ -258,7 +289,10 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<Connection, T> query) {
-        return database.beginRead(query);
+        return database.beginRead(connection -> {
+            dates.requireNoObjection();
+            return query.run(connection);
+        });
     }
 
     @Override

@@ -22,6 +22,11 @@ public final class ChangesJson {
             writes.addObject().put("migrationBytes", changes.length);
             return writes;
         }
+        if (changes[0] == DateSettings.FORMAT) {
+            DateSettings dates = DateSettings.decode(changes);
+            dates.properties().forEach(writes.addObject().put(DateSettings.REVISION, dates.revision())::put);
+            return writes;
+        }
         ChangesReader reader = new ChangesReader(changes);
         while (reader.offset() < changes.length) {
             Write write = reader.next();

@@ -1,7 +1,7 @@
 package dev.pando.sqlite.internal.connection;
 
+import dev.pando.sqlite.internal.changes.DateSettings;
 import dev.pando.sqlite.internal.changes.Setting;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import org.sqlite.SQLiteConfig;
@@ -12,34 +12,42 @@ import org.sqlite.SQLiteConfig;
  * @param enforcesForeignKeys whether this release evaluates commands with foreign keys on. Applied changes bring their
  *     own setting
  * @param settings the bits of each {@link Setting} that is on when a handler starts
- * @param dateProperties the properties with which the driver converts dates
+ * @param enforcesReadOnly whether a connection rejects writes after {@code setReadOnly(true)}
  */
 public record DatabaseOptions(
-        boolean enforcesForeignKeys, int settings, Map<String, String> dateProperties, Extensions extensions) {
-    public static final DatabaseOptions DEFAULT = new DatabaseOptions(true, 0, Map.of(), Extensions.NONE);
+        boolean enforcesForeignKeys,
+        int settings,
+        boolean enforcesReadOnly,
+        DateSettings dates,
+        Extensions extensions) {
+    public static final DatabaseOptions DEFAULT =
+            new DatabaseOptions(true, 0, false, DateSettings.DEFAULT, Extensions.NONE);
 
     public DatabaseOptions withForeignKeys(boolean isOn) {
-        return new DatabaseOptions(isOn, settings, dateProperties, extensions);
+        return new DatabaseOptions(isOn, settings, enforcesReadOnly, dates, extensions);
     }
 
     DatabaseOptions withSetting(Setting setting, boolean isOn) {
-        return new DatabaseOptions(enforcesForeignKeys, setting.switchedIn(settings, isOn), dateProperties, extensions);
+        int switched = setting.switchedIn(settings, isOn);
+        return new DatabaseOptions(enforcesForeignKeys, switched, enforcesReadOnly, dates, extensions);
     }
 
-    DatabaseOptions withDateProperty(String name, String value) {
-        Map<String, String> more = new HashMap<>(dateProperties);
-        more.put(name, value);
-        return new DatabaseOptions(enforcesForeignKeys, settings, Map.copyOf(more), extensions);
+    DatabaseOptions withEnforcedReadOnly(boolean isOn) {
+        return new DatabaseOptions(enforcesForeignKeys, settings, isOn, dates, extensions);
+    }
+
+    public DatabaseOptions with(DateSettings changed) {
+        return new DatabaseOptions(enforcesForeignKeys, settings, enforcesReadOnly, changed, extensions);
     }
 
     public DatabaseOptions with(Extensions changed) {
-        return new DatabaseOptions(enforcesForeignKeys, settings, dateProperties, changed);
+        return new DatabaseOptions(enforcesForeignKeys, settings, enforcesReadOnly, dates, changed);
     }
 
-    /** Returns a new configuration of the driver, with the {@link #dateProperties}. */
+    /** Returns a new configuration of the driver, with the {@link #dates}. */
     public SQLiteConfig newConfig(Map<String, String> others) {
         Properties properties = new Properties();
-        properties.putAll(dateProperties);
+        properties.putAll(dates.properties());
         properties.putAll(others);
         return new SQLiteConfig(properties);
     }

@@ -1,183 +1,124 @@
 package dev.pando.sqlite.internal.connection;
 
+import dev.pando.sqlite.internal.changes.DateSettings;
 import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.sql.PragmaRules;
+import dev.pando.sqlite.internal.sql.SettingRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
-import java.util.Set;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.sqlite.SQLiteOpenMode;
 import org.sqlite.date.FastDateFormat;
 
 /**
- * Translates the properties of sqlite-jdbc into {@link DatabaseOptions}. A property that changes what SQL does is
- * either honoured or rejected. One that only tunes the driver is ignored, because Pando does that itself. Stateless.
+ * Translates the properties of sqlite-jdbc into {@link DatabaseOptions}. Those that are pragmas follow the {@link
+ * PragmaRules}. Stateless.
  */
 public final class DriverProperties {
-    private static final String URL_PREFIX = "jdbc:sqlite:";
+    private static final String EXPLICIT_READ_ONLY = "jdbc.explicit_readonly";
+    private static final String ONLY_READ_WRITE = "Remove it. A member creates its database on disk, and writes to it";
 
-    private static final Set<String> TUNING = Set.of(
-            "auto_vacuum",
-            "automatic_index",
-            "busy_timeout",
-            "cache",
-            "cache_size",
-            "cache_spill",
-            "default_cache_size",
-            "empty_result_callback",
-            "fullsync",
-            "hexkey_mode",
-            "incremental_vacuum",
-            "jdbc.explicit_readonly",
-            "jdbc.get_generated_keys",
-            "journal_mode",
-            "journal_size_limit",
-            "legacy_file_format",
-            "limit_worker_threads",
-            "locking_mode",
-            "mmap_size",
-            "page_size",
-            "read_uncommitted",
-            "shared_cache",
-            "synchronous",
-            "temp_store",
-            "transaction_mode",
-            "user",
-            "wal_autocheckpoint");
-
-    /** The switches that must be off, with the remedy. */
-    private static final Map<String, String> ALWAYS_OFF = Map.of(
-            "case_sensitive_like", "Use GLOB instead of LIKE",
-            "count_changes", "Use the result of executeUpdate()",
-            "defer_foreign_keys", "It ends with each transaction, so run that PRAGMA in the handler",
-            "enable_load_extension", "Declare the functions with Sqlite.function()",
-            "full_column_names", "Name the columns with AS",
-            "reverse_unordered_selects", "Use ORDER BY",
-            "secure_delete", "The log and the checkpoints also hold deleted rows, so encrypt the disk instead");
-
-    private static final Set<String> ON = Set.of("true", "on", "yes", "1");
-    private static final Set<String> OFF = Set.of("false", "off", "no", "0");
+    private static final int READ_WRITE_CREATE = SQLiteOpenMode.READWRITE.flag | SQLiteOpenMode.CREATE.flag;
+    private static final int TUNING_FLAGS = SQLiteOpenMode.OPEN_URI.flag
+            | SQLiteOpenMode.NOMUTEX.flag
+            | SQLiteOpenMode.FULLMUTEX.flag
+            | SQLiteOpenMode.SHAREDCACHE.flag
+            | SQLiteOpenMode.PRIVATECACHE.flag;
 
     private DriverProperties() {}
 
-    /** Returns the parameters of a URL, as the driver reads them. */
-    public static Properties ofUrl(String url) {
-        String trimmed = url.strip();
-        if (!trimmed.regionMatches(true, 0, URL_PREFIX, 0, URL_PREFIX.length())) {
-            throw new IllegalArgumentException("The URL must begin with " + URL_PREFIX);
-        }
-        int query = trimmed.indexOf('?');
-        return ofParameters(query < 0 ? "" : trimmed.substring(query + 1));
-    }
-
-    /** Like {@link #ofUrl}, for the part after the question mark. */
-    public static Properties ofParameters(String parameters) {
-        Properties properties = new Properties();
-        for (String parameter : parameters.split("&", -1)) {
-            String[] parts = parameter.split("=", 2);
-            if (!parameter.isBlank()) {
-                properties.setProperty(lowerCase(parts[0]), parts.length == 1 ? "" : parts[1]);
-            }
-        }
-        return properties;
-    }
-
     /** @throws IllegalArgumentException naming each property that is unknown, invalid or not supported */
-    public static DatabaseOptions apply(Properties properties, DatabaseOptions base) {
-        Map<String, String> all = new TreeMap<>();
-        properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));
-        properties.forEach((name, value) -> all.put(name.toString(), value.toString()));
-        DatabaseOptions options = base;
+    public static DatabaseOptions apply(Map<String, String> properties, DatabaseOptions base) {
         List<String> problems = new ArrayList<>();
-        for (Map.Entry<String, String> property : all.entrySet()) {
-            try {
-                options = apply(property.getKey(), property.getValue().strip(), options);
-            } catch (IllegalArgumentException e) {
-                problems.add("The property " + property.getKey() + " " + e.getMessage() + ".");
-            }
-        }
+        properties.forEach((name, value) -> ruleOf(name)
+                .objectionTo(value)
+                .ifPresent(objection -> problems.add("The property " + name + " " + objection + ".")));
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join(" ", problems));
+        }
+        DatabaseOptions options = base.with(datesOf(properties, base.dates()));
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            options = switched(property.getKey(), SettingRule.isOn(unquoted(property.getValue())), options);
         }
         return options;
     }
 
-    private static DatabaseOptions apply(String name, String value, DatabaseOptions options) {
+    private static SettingRule ruleOf(String name) {
         return switch (name) {
-            case "date_class" -> options.withDateProperty(name, oneOf(value, "INTEGER", "TEXT", "REAL"));
-            case "date_precision" -> options.withDateProperty(name, oneOf(value, "SECONDS", "MILLISECONDS"));
-            case "date_string_format" -> options.withDateProperty(name, dateFormat(value));
-            case "foreign_keys" -> options.withForeignKeys(isOn(value));
-            case "recursive_triggers" -> options.withSetting(Setting.RECURSIVE_TRIGGERS, isOn(value));
-            case "legacy_alter_table" -> options.withSetting(Setting.LEGACY_ALTER_TABLE, isOn(value));
-            default -> {
-                String remedy = remedyFor(name, value);
-                if (remedy != null) {
-                    throw new IllegalArgumentException("is not supported. " + remedy);
-                }
-                yield options;
-            }
+            case DateSettings.CLASS -> SettingRule.oneOf("INTEGER", "TEXT", "REAL");
+            case DateSettings.PRECISION -> SettingRule.oneOf("SECONDS", "MILLISECONDS");
+            case DateSettings.PATTERN -> DriverProperties::objectionToDatePattern;
+            case DateSettings.REVISION -> SettingRule.matching("\\d{1,9}", "a whole number");
+            case EXPLICIT_READ_ONLY, "empty_result_callback", "fullsync", "jdbc.get_generated_keys", "shared_cache" ->
+                SettingRule.onOrOff();
+            case "cache" -> SettingRule.oneOf("shared", "private");
+            case "defer_foreign_keys" ->
+                SettingRule.fixedAt(false, "It ends with each transaction, so run that PRAGMA in the transaction");
+            case "enable_load_extension" -> SettingRule.fixedAt(false, "Declare the functions with Sqlite.function()");
+            case "hexkey_mode" -> SettingRule.oneOf("NONE", "SSE", "SQLCIPHER");
+            case "limit_worker_threads" -> SettingRule.integer();
+            case "mode" -> SettingRule.oneOf("ro", "rw", "rwc", "memory").only("rwc", ONLY_READ_WRITE);
+            case "open_mode" -> DriverProperties::objectionToOpenMode;
+            case "password" ->
+                value -> value.isEmpty()
+                        ? Optional.empty()
+                        : SettingRule.unsupported(PragmaRules.NO_ENCRYPTION).objectionTo(value);
+            case "query_only" -> SettingRule.fixedAt(false, "Run that PRAGMA on the connection");
+            case "transaction_mode" -> SettingRule.oneOf("DEFERRED", "IMMEDIATE", "EXCLUSIVE");
+            case "user" -> SettingRule.anyValue();
+            default ->
+                name.startsWith("limit_")
+                        ? SettingRule.unsupported(PragmaRules.SAME_LIMITS)
+                        : value -> PragmaRules.of(name).objectionTo(unquoted(value));
         };
     }
 
-    /** Returns null if a property changes no result. */
-    private static @Nullable String remedyFor(String name, String value) {
-        if (TUNING.contains(name)) {
-            return null;
-        }
-        if (ALWAYS_OFF.containsKey(name)) {
-            return OFF.contains(lowerCase(value)) ? null : ALWAYS_OFF.get(name);
-        }
-        if (name.startsWith("limit_") || name.equals("max_page_count")) {
-            return "All members must have SQLite's own limits";
-        }
+    private static DatabaseOptions switched(String name, boolean isOn, DatabaseOptions options) {
         return switch (name) {
-            case "short_column_names" -> isOn(value) ? null : "Name the columns with AS";
-            case "encoding" -> value.matches("(?i)'?utf-?8'?") ? null : "An imported database keeps its encoding";
-            case "password" -> value.isEmpty() ? null : "Remove it. To protect the data, encrypt the disk";
-            case "mode" -> value.equals("ro") ? "Only queries are read-only" : null;
-            case "open_mode" -> isReadOnlyMode(value) ? "Only queries are read-only" : null;
-            case "user_version", "application_id" -> "Run that PRAGMA in a migration";
-            case "temp_store_directory" -> "Set the environment variable SQLITE_TMPDIR";
-            default -> throw new IllegalArgumentException("is unknown. Correct or remove it");
+            case "foreign_keys" -> options.withForeignKeys(isOn);
+            case "recursive_triggers" -> options.withSetting(Setting.RECURSIVE_TRIGGERS, isOn);
+            case "legacy_alter_table" -> options.withSetting(Setting.LEGACY_ALTER_TABLE, isOn);
+            case EXPLICIT_READ_ONLY -> options.withEnforcedReadOnly(isOn);
+            default -> options;
         };
     }
 
-    private static boolean isReadOnlyMode(String flags) {
+    private static DateSettings datesOf(Map<String, String> properties, DateSettings base) {
+        return new DateSettings(
+                properties.getOrDefault(DateSettings.CLASS, base.dateClass()).toUpperCase(Locale.ROOT),
+                properties
+                        .getOrDefault(DateSettings.PRECISION, base.precision())
+                        .toUpperCase(Locale.ROOT),
+                properties.getOrDefault(DateSettings.PATTERN, base.pattern()),
+                Integer.parseInt(properties.getOrDefault(DateSettings.REVISION, Integer.toString(base.revision()))));
+    }
+
+    /** The driver puts the value of a pragma into SQL, so that value may be a string literal. */
+    private static String unquoted(String value) {
+        return value.replaceFirst("^(['\"])(.*)\\1$", "$2");
+    }
+
+    private static Optional<String> objectionToOpenMode(String flags) {
         if (!flags.matches("\\d{1,9}")) {
-            throw new IllegalArgumentException("must be a number, but is '" + flags + "'");
+            return Optional.of("must be a number, but is '" + flags + "'");
         }
-        return (Integer.parseInt(flags) & SQLiteOpenMode.READONLY.flag) != 0;
+        boolean isOrdinary = (Integer.parseInt(flags) & ~TUNING_FLAGS) == READ_WRITE_CREATE;
+        return isOrdinary
+                ? Optional.empty()
+                : SettingRule.unsupported(ONLY_READ_WRITE).objectionTo(flags);
     }
 
-    private static String oneOf(String value, String... allowed) {
-        String upper = value.toUpperCase(Locale.ROOT);
-        if (!List.of(allowed).contains(upper)) {
-            throw new IllegalArgumentException("must be one of " + List.of(allowed) + ", but is '" + value + "'");
+    private static Optional<String> objectionToDatePattern(String pattern) {
+        if (pattern.isEmpty()) {
+            return Optional.of("is empty");
         }
-        return upper;
-    }
-
-    private static String dateFormat(String pattern) {
         try {
-            return FastDateFormat.getInstance(pattern).getPattern();
+            FastDateFormat unused = FastDateFormat.getInstance(pattern);
+            return Optional.empty();
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("is invalid: " + e.getMessage(), e);
+            return Optional.of("is invalid: " + e.getMessage());
         }
-    }
-
-    private static boolean isOn(String value) {
-        String word = lowerCase(value);
-        if (!ON.contains(word) && !OFF.contains(word)) {
-            throw new IllegalArgumentException("must be true or false, but is '" + value + "'");
-        }
-        return ON.contains(word);
-    }
-
-    private static String lowerCase(String text) {
-        return text.strip().toLowerCase(Locale.ROOT);
     }
 }

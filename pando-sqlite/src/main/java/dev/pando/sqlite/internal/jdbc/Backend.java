@@ -68,6 +68,11 @@ public interface Backend {
         return true;
     }
 
+    /** Returns whether a connection rejects writes after {@code setReadOnly(true)}. Otherwise that call is a hint. */
+    default boolean enforcesReadOnly() {
+        return false;
+    }
+
     /**
      * Runs a write to its end.
      *
@@ -135,7 +140,7 @@ public interface Backend {
     /** Called when a call is about to run statements. A timeout of 0 means none. */
     default void limitCall(int timeoutSeconds) {}
 
-    default void beforeStatement(ParsedSql statement) throws SQLException {}
+    default void beforeStatement() {}
 
     /** Called after a query. Returns what to do if the application closes its result without a look at it. */
     default Runnable ifResultIsIgnored() {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
 import org.sqlite.jdbc4.JDBC4DatabaseMetaData;
 
 /** A logical connection. Like the driver, it turns JDBC's transaction calls into SQL's. */
@@ -29,6 +30,12 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     private boolean isClosed;
     private int isolation = Connection.TRANSACTION_SERIALIZABLE;
     private int savepointCount;
+
+    /** The value of {@code PRAGMA query_only}. */
+    private boolean isQueryOnly;
+
+    /** Whether {@code setReadOnly(true)} was called, and the backend {@linkplain Backend#enforcesReadOnly enforces} it. */
+    private boolean isReadOnly;
 
     /** The error of a commit that has ended its transaction, until the application does something else; otherwise null. */
     @Nullable SQLException failedCommit;
@@ -53,7 +60,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             case "getMetaData" -> metadata();
             case "getAutoCommit" -> isAutoCommit;
             case "getTransactionIsolation" -> isolation;
-            case "isReadOnly" -> connections.backend.isReadOnly();
+            case "isReadOnly" -> isReadOnly || connections.backend.isReadOnly();
             case "getNetworkTimeout" -> connections.backend.networkTimeoutMs();
             case "getTypeMap" -> new HashMap<String, Class<?>>();
             case "setSavepoint" -> setSavepoint(arguments.length == 0 ? null : (String) arguments[0]);
@@ -74,7 +81,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             case "rollback" -> rollBack(arguments);
             case "releaseSavepoint" -> transaction.release(nameOf(arguments[0]));
             case "setTransactionIsolation" -> isolation = (Integer) arguments[0];
-            case "setReadOnly" -> connections.backend.hintReadOnly((Boolean) arguments[0]);
+            case "setReadOnly" -> setReadOnly((Boolean) arguments[0]);
             case "setNetworkTimeout" -> setNetworkTimeout((Integer) arguments[1]);
             case "setClientInfo" -> {
                 if (arguments[0] instanceof String name) {
@@ -124,6 +131,28 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
                 transaction.beginNext();
             }
             throw e;
+        }
+    }
+
+    private void setReadOnly(boolean isOn) {
+        isReadOnly = isOn && connections.backend.enforcesReadOnly();
+        connections.backend.hintReadOnly(isOn);
+    }
+
+    /** Runs a {@link ParsedSql.Kind#QUERY_ONLY}, and returns the result of a read; null after an assignment. */
+    @Nullable Rows runQueryOnly(String argument) {
+        if (argument.isEmpty()) {
+            return Rows.ofInteger("query_only", isQueryOnly ? 1 : 0);
+        }
+        isQueryOnly = Boolean.parseBoolean(argument);
+        return null;
+    }
+
+    void requireWritable() throws SQLException {
+        if (isQueryOnly || isReadOnly) {
+            String cause = isQueryOnly ? "PRAGMA query_only is on" : "setReadOnly(true) with jdbc.explicit_readonly";
+            throw new SQLException(
+                    "attempt to write a readonly database (" + cause + ")", "25006", Codes.SQLITE_READONLY);
         }
     }
 

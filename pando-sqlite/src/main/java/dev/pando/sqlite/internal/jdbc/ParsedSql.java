@@ -7,9 +7,8 @@ import org.jspecify.annotations.Nullable;
  * One classified statement.
  *
  * @param text what SQLite compiles, which may be a replacement for the handler's SQL
- * @param argument the name of a savepoint or a setting, a pragma's mask, {@code IMMEDIATE} for a {@code BEGIN} that locks,
- *     or {@code NAME=VALUE} for a pragma that only
- *     Pando's driver honours; otherwise empty
+ * @param argument the name of a savepoint or a setting, the value that a pragma assigns, or {@code IMMEDIATE} for a
+ *     {@code BEGIN} that locks; otherwise empty
  * @param names the words and quoted names in a write, and any table of FTS5 options that it changes, in upper case
  * @param objection why no handler may run the statement; null if it is allowed
  */
@@ -46,6 +45,8 @@ public record ParsedSql(
         KEYS_OFF,
         /** {@code PRAGMA optimize}, with its mask as the argument. */
         OPTIMIZE,
+        /** {@code PRAGMA query_only}, which belongs to the logical connection. Without an argument, it is a read. */
+        QUERY_ONLY,
         IGNORED
     }
 

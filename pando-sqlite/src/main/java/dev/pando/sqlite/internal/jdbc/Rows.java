@@ -62,10 +62,14 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values, bo
         this(columns, values, false);
     }
 
+    /** Returns a result with one row and one column. */
+    public static Rows ofInteger(String column, long value) {
+        return new Rows(List.of(Column.ofInteger(column)), List.of(Collections.<@Nullable Object>singletonList(value)));
+    }
+
     static Rows ofGeneratedKey(@Nullable Long key) {
-        Column column = Column.ofInteger("last_insert_rowid()");
-        return new Rows(
-                List.of(column), key == null ? List.of() : List.of(Collections.<@Nullable Object>singletonList(key)));
+        String column = "last_insert_rowid()";
+        return key == null ? new Rows(List.of(Column.ofInteger(column)), List.of()) : ofInteger(column, key);
     }
 
     /** @throws SQLException with the code {@code SQLITE_TOOBIG} if the rows do not fit the budget */

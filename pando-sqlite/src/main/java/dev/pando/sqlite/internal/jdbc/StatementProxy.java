@@ -105,7 +105,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         backend.checkLimits();
         clearResult();
         connection.failedCommit = null;
-        backend.beforeStatement(statement.parsed);
+        backend.beforeStatement();
         long maxRows = options.getLargeMaxRows();
         if (statement.parsed.kind() == ParsedSql.Kind.SELECT) {
             Backend.Opened opened = backend.open(statement, values, maxRows);
@@ -132,11 +132,15 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         String argument = statement.parsed.argument();
         switch (statement.parsed.kind()) {
             case INSERT, UPDATE_OR_DELETE, ANALYZE, DEFINITION -> {
+                connection.requireWritable();
                 transaction.beforeWrite();
                 return backend.write(statement, values, connection::rollBackForStatement);
             }
             case SELECT, REPORT -> {
                 return new Backend.Result(backend.report(statement, values), 0);
+            }
+            case QUERY_ONLY -> {
+                return new Backend.Result(connection.runQueryOnly(argument), 0);
             }
             case BEGIN -> begin(transaction, /* isImmediate= */ !argument.isEmpty());
             case COMMIT -> transaction.commit();

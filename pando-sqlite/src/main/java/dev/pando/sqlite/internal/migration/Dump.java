@@ -45,8 +45,13 @@ final class Dump {
         if (mayBeDump) {
             parts.forEach(dump::noteVirtualTable);
         }
-        parts.forEach(dump::add);
+        parts.stream().filter(part -> !unlocksSchema(part)).forEach(dump::add);
         return dump.statements;
+    }
+
+    /** A dump needs this pragma only for the inserts that {@link #unwrapVirtualTable} replaces. */
+    private static boolean unlocksSchema(SqlText.Part part) {
+        return part.tokens().equals(List.of("PRAGMA", "WRITABLE_SCHEMA", "=", "ON"));
     }
 
     private static boolean dropsOrAlters(SqlText.Part part) {

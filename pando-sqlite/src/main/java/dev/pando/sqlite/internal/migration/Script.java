@@ -10,11 +10,19 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /** A migration in SQL, as a schema tool or the {@code sqlite3} shell has written it. Immutable. */
 public final class Script implements MigrationCode {
     private static final Set<String> ON = Set.of("ON", "1", "TRUE", "YES");
+
+    /** The syntax of Flyway, Liquibase, MyBatis and goose. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^{}']+}");
+
+    /** Declares that a script has no placeholders, with the name of Flyway's setting. It changes no checksum. */
+    private static final String LITERAL_MARKER = "-- placeholderReplacement=false";
 
     public final String sql;
 
@@ -29,6 +37,9 @@ public final class Script implements MigrationCode {
     /** Throws an {@link IllegalArgumentException} if no service could run one of the statements. */
     public Script(String sql) {
         List<List<String>> statements = SqlText.statements(Objects.requireNonNull(sql, "sql"));
+        if (sql.lines().noneMatch(line -> line.strip().equals(LITERAL_MARKER))) {
+            statements.forEach(Script::requireNoPlaceholder);
+        }
         CRC32 crc = new CRC32();
         for (List<String> tokens : statements) {
             requireSupported(tokens);
@@ -44,6 +55,16 @@ public final class Script implements MigrationCode {
     /** Returns whether a checksum belongs to a script with statements, and not to an empty one or to code. */
     public static boolean identifies(long checksum) {
         return checksum > 1;
+    }
+
+    /** In a string, a placeholder is valid SQL, so its own text would become a password or a key. */
+    private static void requireNoPlaceholder(List<String> tokens) {
+        Matcher placeholder = PLACEHOLDER.matcher(String.join("", tokens));
+        if (placeholder.find()) {
+            throw new IllegalArgumentException("The script has the placeholder " + placeholder.group() + ", which Pando"
+                    + " does not replace. Write the value itself, or bind it in a migration in Java. If that text is"
+                    + " meant literally, add the line \"" + LITERAL_MARKER + "\" to the script.");
+        }
     }
 
     private static void requireSupported(List<String> tokens) {

@@ -6,6 +6,7 @@ import dev.pando.service.store.Attempt;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,17 +33,17 @@ final class RecordedMigrations implements AutoCloseable {
     /** Whether the first migrations may insert rows; see {@link #holdsReads}. */
     private boolean mayStartWithRows;
 
-    RecordedMigrations(
-            MachineContext context,
-            RecordedDatabase database,
-            NavigableMap<Integer, DeclaredMigration> declared,
-            OptionalInt importedAt) {
+    RecordedMigrations(MachineContext context, RecordedDatabase database, RecordedStore.Provider provider) {
+        OptionalInt importedAt = provider.importedAt();
         this.database = database;
-        this.declared = declared;
+        this.declared = provider.declared();
         boolean isImported =
                 !MigrationHistory.existsIn(database.link) && MigrationHistory.hasApplicationTables(database.link);
         history = new MigrationHistory(database.link);
         chunks = new MigrationChunks(database.link);
+        if (isImported && history.last() < 0 && !provider.statesForeignKeys()) {
+            requireNoKeyActions();
+        }
         if (isImported || history.isInitializing() || history.last() < declared.lastKey()) {
             Preview scratch = new Preview(context, declared, database.options);
             if (isImported) {
@@ -56,6 +57,19 @@ final class RecordedMigrations implements AutoCloseable {
         closeUnneededPreview();
         if (isImported) {
             migrateImport();
+        }
+    }
+
+    /** A plain file does not show whether its application had foreign keys on, and a wrong guess deletes rows. */
+    private void requireNoKeyActions() {
+        String sql = "SELECT DISTINCT t.name FROM sqlite_schema t, pragma_foreign_key_list(t.name) k"
+                + " WHERE t.type = 'table' AND (k.on_delete NOT IN ('NO ACTION', 'RESTRICT')"
+                + " OR k.on_update NOT IN ('NO ACTION', 'RESTRICT'))";
+        List<String> tables = database.link.query(sql, row -> row.getString(1));
+        if (!tables.isEmpty()) {
+            throw new IllegalArgumentException("The foreign keys of " + tables + " delete or change rows, but only if"
+                    + " the old application has turned foreign keys on. Pass its URL to Sqlite.propertiesOf(), with"
+                    + " foreign_keys=on if it has, or call withoutForeignKeys().");
         }
     }
 

@@ -11,23 +11,31 @@ import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.store.StoreProvider;
 import dev.pando.sqlite.internal.changes.Changes;
+import dev.pando.sqlite.internal.changes.DateSettings;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /** The store of one transactional service on one member. Runs on the state machine thread. */
 public final class RecordedStore implements EffectStore<Connection, Connection>, Browsable {
     private final RecordedDatabase database;
     private final RecordedMigrations migrations;
+    private final RecordedDates dates;
 
+    /** @param statesForeignKeys whether the application has chosen the setting of foreign keys in the options */
     public record Provider(
-            NavigableMap<Integer, DeclaredMigration> declared, OptionalInt importedAt, DatabaseOptions options)
+            NavigableMap<Integer, DeclaredMigration> declared,
+            OptionalInt importedAt,
+            DatabaseOptions options,
+            boolean statesForeignKeys)
             implements StoreProvider<Connection, Connection> {
         @Override
         public int lastMigration() {
@@ -38,7 +46,7 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
         public RecordedStore open(MachineContext context) {
             DatabaseFiles.requireOwnFiles(context);
             RecordedDatabase database = new RecordedDatabase(context, DatabaseFiles.DATA, options);
-            RecordedMigrations migrations = new RecordedMigrations(context, database, declared, importedAt);
+            RecordedMigrations migrations = new RecordedMigrations(context, database, this);
             return new RecordedStore(database, migrations);
         }
     }
@@ -46,11 +54,23 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
     private RecordedStore(RecordedDatabase database, RecordedMigrations migrations) {
         this.database = database;
         this.migrations = migrations;
+        this.dates = new RecordedDates(database.options.dates(), database.records());
     }
 
     @Override
     public byte[] evaluate(Attempt attempt, Update<Connection> handler) throws Exception {
+        dates.requireNoObjection();
         return database.evaluate(attempt, handler);
+    }
+
+    @Override
+    public List<byte[]> upkeep(int maxChangeBytes, int protocolLevel) {
+        return dates.changesAt(protocolLevel);
+    }
+
+    @Override
+    public @Nullable String objection() {
+        return dates.objection();
     }
 
     @Override
@@ -75,6 +95,7 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
 
     @Override
     public byte[] evaluateMigration(Attempt attempt, int targetVersion) {
+        dates.requireNoObjection();
         return migrations.evaluate(attempt, targetVersion);
     }
 
@@ -87,6 +108,8 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
     public void apply(byte[] changes, long dateMs) {
         if (changes[0] == Changes.MIGRATION) {
             migrations.apply(changes);
+        } else if (changes[0] == DateSettings.FORMAT) {
+            dates.apply(changes);
         } else {
             database.apply(changes, dateMs);
             migrations.dataChanged();
@@ -136,7 +159,10 @@ public final class RecordedStore implements EffectStore<Connection, Connection>,
 
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<Connection, T> query) {
-        return migrations.readable().beginRead(query);
+        return migrations.readable().beginRead(connection -> {
+            dates.requireNoObjection();
+            return query.run(connection);
+        });
     }
 
     @Override

@@ -115,6 +115,11 @@ final class Recorder extends QueryBackend {
     }
 
     @Override
+    public boolean enforcesReadOnly() {
+        return engine.options.enforcesReadOnly();
+    }
+
+    @Override
     public <T> T read(Backend.Call<T> call) throws SQLException {
         engine.beforeRead();
         engine.functions.useForRead(attempt.statementDateMs(), ofReads);

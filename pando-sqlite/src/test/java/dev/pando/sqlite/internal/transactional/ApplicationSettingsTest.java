@@ -10,6 +10,7 @@ import dev.pando.sqlite.TestStore;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.Links;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -17,8 +18,10 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,13 +98,55 @@ final class ApplicationSettingsTest {
     }
 
     @Test
-    void everyPropertyOfTheDriverIsKnown() {
-        for (SQLiteConfig.Pragma pragma : SQLiteConfig.Pragma.values()) {
-            try {
-                BOOKS.propertiesOf("jdbc:sqlite:old.db?" + pragma.pragmaName + "=0");
-            } catch (IllegalArgumentException e) {
-                assertThat(e).hasMessageNotContaining("unknown");
+    void foreignKeysAreOffUnlessTheOldApplicationTurnedThemOn() {
+        Sqlite on = BOOKS.propertiesOf("jdbc:sqlite:old.db?foreign_keys=on");
+
+        assertThat(Stream.of(
+                                BOOKS.propertiesOf("jdbc:sqlite:old.db"),
+                                BOOKS.properties(new Properties()),
+                                on,
+                                on.properties(new Properties()),
+                                BOOKS)
+                        .map(database -> SqlFunctions.optionsOf(database).enforcesForeignKeys()))
+                .containsExactly(false, false, true, true, true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ON DELETE CASCADE", "ON UPDATE SET NULL"})
+    void importWhoseKeysChangeRowsNeedsAChoice(String action) throws Exception {
+        String schema = "CREATE TABLE p (id PRIMARY KEY); CREATE TABLE c (p REFERENCES p " + action + ");";
+        for (String copy : List.of("unstated", "stated")) {
+            Path file = Files.createDirectory(dir.resolve(copy)).resolve(DatabaseFiles.DATA);
+            try (Connection old = DriverManager.getConnection("jdbc:sqlite:" + file)) {
+                old.createStatement().executeUpdate(schema + "INSERT INTO p VALUES (1); INSERT INTO c VALUES (1)");
             }
+        }
+
+        assertThatThrownBy(() -> new MigratingStore(dir.resolve("unstated"), Sqlite.schema(schema)))
+                .hasMessageContainingAll("foreign keys of [c]", "propertiesOf()");
+        Sqlite stated = Sqlite.schema(schema).propertiesOf("jdbc:sqlite:old.db");
+        try (MigratingStore db = new MigratingStore(dir.resolve("stated"), stated)) {
+            db.command("REPLACE INTO p VALUES (1)", "UPDATE p SET id = 2");
+            assertThat(db.query("SELECT p FROM c")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void handlersConnectionCanBeMadeReadOnlyUntilTheHandlerReturns() throws Exception {
+        Sqlite database = Sqlite.schema("").propertiesOf("jdbc:sqlite:old.db?jdbc.explicit_readonly=true");
+        try (RecordedPair pair = new RecordedPair(dir, "CREATE TABLE t (v)", SqlFunctions.optionsOf(database), 7)) {
+            pair.evaluate(db -> {
+                db.setReadOnly(true);
+                RecordedFixture.fails(db, "INSERT INTO t VALUES (1)", "jdbc.explicit_readonly");
+            });
+            pair.evaluate(db -> {
+                assertThat(TestStore.rows(db, "PRAGMA query_only = ON", "PRAGMA query_only"))
+                        .isEqualTo("1");
+                RecordedFixture.fails(db, "INSERT INTO t VALUES (2)", "query_only");
+            });
+            pair.evaluate("INSERT INTO t VALUES (3)");
+
+            assertThat(pair.replicated("SELECT v FROM t")).isEqualTo("3");
         }
     }
 

@@ -91,11 +91,11 @@ class RecordedConnectionsTest extends RecordedFixture {
             statement.cancel();
             statement.executeUpdate(
                     "PRAGMA busy_timeout=5; PRAGMA synchronous=FULL; PRAGMA cache_size(-9); PRAGMA optimize;"
-                            + " PRAGMA query_only=1; PRAGMA wal_checkpoint(FULL); PRAGMA locking_mode='EXCLUSIVE'; VACUUM");
+                            + " PRAGMA wal_checkpoint(FULL); PRAGMA locking_mode='EXCLUSIVE'; VACUUM");
             assertThat(rows(db, "PRAGMA journal_mode = DELETE")).isEqualTo("wal");
             assertThat(rows(db, "PRAGMA foreign_keys = OFF", "PRAGMA foreign_keys"))
                     .isEqualTo("1");
-            fails(db, "PRAGMA case_sensitive_like = ON", "cannot turn on");
+            fails(db, "PRAGMA case_sensitive_like = ON", "case_sensitive_like is not supported");
             fails(db, "PRAGMA foreign_keys = ON " + insert(2), "syntax error");
             rows(db, insert("'a' LIKE 'A'"));
         });

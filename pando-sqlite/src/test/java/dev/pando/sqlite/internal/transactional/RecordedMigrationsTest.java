@@ -132,7 +132,7 @@ final class RecordedMigrationsTest {
         NavigableMap<Integer, DeclaredMigration> declared = new TreeMap<>();
         declared.put(1, new DeclaredMigration("", connection -> rows(connection, "DELETE FROM missing")));
         RecordedStore.Provider failing =
-                new RecordedStore.Provider(declared, OptionalInt.empty(), DatabaseOptions.DEFAULT);
+                new RecordedStore.Provider(declared, OptionalInt.empty(), DatabaseOptions.DEFAULT, true);
         try (MigratingStore db = new MigratingStore(dir, failing)) {
             db.store.applyFailedMigration();
             db.command("CREATE TABLE t AS SELECT 7");
@@ -225,7 +225,7 @@ final class RecordedMigrationsTest {
             declared.put(declared.size() + 1, new DeclaredMigration(parts[0], script));
         }
         return new MigratingStore(
-                dir, new RecordedStore.Provider(declared, OptionalInt.empty(), DatabaseOptions.DEFAULT));
+                dir, new RecordedStore.Provider(declared, OptionalInt.empty(), DatabaseOptions.DEFAULT, true));
     }
 
     @ParameterizedTest

@@ -332,7 +332,7 @@ class RecordedWritesTest extends RecordedFixture {
             fails(db, "ATTACH ':memory:' AS x", "does not allow ATTACH");
             fails(db, "SELECT * FROM pragma_optimize", "writes");
             fails(db, "EXPLAIN PRAGMA writable_schema = ON", "cannot explain");
-            rows(db, "PRAGMA writable_schema = ON");
+            fails(db, "PRAGMA writable_schema = ON", "writable_schema is not supported");
             fails(db, "DELETE FROM sqlite_schema", "may not be modified");
             rows(db, insert("'pando_records'"));
         });

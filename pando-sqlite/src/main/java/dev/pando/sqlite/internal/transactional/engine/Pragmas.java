@@ -1,18 +1,18 @@
 package dev.pando.sqlite.internal.transactional.engine;
 
-import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.ParsedSql.Kind;
+import dev.pando.sqlite.internal.sql.PragmaRules;
+import dev.pando.sqlite.internal.sql.SettingRule;
 import dev.pando.sqlite.internal.sql.SqlText;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Classifies the pragmas of transactional handlers. Pando tunes the connection itself, so it ignores most settings.
- * Stateless.
+ * Classifies the pragmas of transactional handlers and of the driver. An assignment must satisfy the {@link
+ * PragmaRules}. Stateless.
  */
 final class Pragmas {
     /** The pragmas that take an argument, and only read. */
@@ -49,14 +49,9 @@ final class Pragmas {
             "HARD_HEAP_LIMIT",
             "MAX_PAGE_COUNT");
 
-    /** The settings that must stay off. Ignoring one would silently change the results of the application's SQL. */
-    private static final Set<String> ALWAYS_OFF = Set.of("CASE_SENSITIVE_LIKE", "COUNT_CHANGES");
-
     /** Pragmas whose tables may differ between members, besides {@link #ECHOED} and {@link SqlRules#LOCAL_TABLES}. */
     private static final Set<String> LOCAL = Set.of("COLLATION_LIST", "PRAGMA_LIST", "INTEGRITY_CHECK", "QUICK_CHECK");
 
-    private static final Set<String> OFF = Set.of("0", "OFF", "NO", "FALSE");
-    private static final Pattern ON = Pattern.compile("ON|YES|TRUE|0*[1-9]\\d*");
     private static final String DEFAULT_OPTIMIZATIONS = "0xfffe";
     private static final String TABLE_PREFIX = "PRAGMA_";
 
@@ -69,37 +64,36 @@ final class Pragmas {
         if (MAINTENANCE.contains(name)) {
             return ParsedSql.ignored();
         }
+        List<String> rest = tokens.subList(Math.min(position + 1, tokens.size()), tokens.size());
         if (name.equals("OPTIMIZE")) {
-            return optimize(tokens.subList(position + 1, tokens.size()));
+            return optimize(valueOf(rest));
         }
         if (name.equals("WAL_CHECKPOINT")) {
             return ParsedSql.of(Kind.SELECT, "SELECT 0 AS busy, 0 AS log, 0 AS checkpointed", "");
         }
-        if (REPORTS.contains(name) || words.size() <= position + 1) {
+        boolean hasValue = !rest.isEmpty();
+        if (name.equals("QUERY_ONLY") && !hasValue) {
+            return ParsedSql.of(Kind.QUERY_ONLY, "SELECT 0 AS query_only", "");
+        }
+        if (REPORTS.contains(name) || !hasValue) {
             return ParsedSql.of(Kind.REPORT, text, "");
         }
-        if (!isAssignment(tokens.subList(position + 1, tokens.size()))) {
-            return ParsedSql.rejected(
-                    "PRAGMA " + name + " has a syntax error. Give it one value, and end it with a semicolon.");
+        if (!isAssignment(rest)) {
+            return rejected(name, "has a syntax error. Give it one value, and end it with a semicolon");
         }
         boolean isOfMain = position == 1 || words.get(1).equals("MAIN");
         if (STORED.contains(name) && isOfMain) {
             return ParsedSql.of(Kind.DEFINITION, text, "");
         }
-        if (name.equals("FOREIGN_KEYS")) {
-            boolean isOn = ON.matcher(words.get(position + 2)).matches();
-            return ParsedSql.withoutText(isOn ? Kind.KEYS_ON : Kind.KEYS_OFF, "");
-        }
-        String assignment = name + "=" + words.get(position + 2);
-        if (name.equals("BUSY_TIMEOUT")) {
-            return ParsedSql.of(Kind.REPORT, "PRAGMA " + name, assignment);
-        }
-        if (name.equals("QUERY_ONLY")) {
-            return ParsedSql.withoutText(
-                    Kind.IGNORED,
-                    name + "=" + (ON.matcher(words.get(position + 2)).matches() ? 1 : 0));
-        }
-        return ofSetting(name, !OFF.contains(words.get(position + 2)));
+        String value = valueOf(rest);
+        return PragmaRules.of(name.toLowerCase(Locale.ROOT))
+                .objectionTo(value)
+                .map(objection -> rejected(name, objection))
+                .orElseGet(() -> ofSetting(name, value));
+    }
+
+    private static ParsedSql rejected(String name, String objection) {
+        return ParsedSql.rejected("PRAGMA " + name.toLowerCase(Locale.ROOT) + " " + objection + ".");
     }
 
     /**
@@ -111,24 +105,30 @@ final class Pragmas {
         return values == 1 && "=(".contains(rest.get(0));
     }
 
-    private static ParsedSql optimize(List<String> rest) {
-        String mask = rest.stream()
+    private static String valueOf(List<String> rest) {
+        return rest.stream()
                 .filter(token -> !"=()".contains(token))
                 .map(SqlClassifier::unquote)
                 .collect(Collectors.joining());
-        boolean isNumber = mask.matches("[+-]?(0|[1-9]\\d{0,8}|0X\\p{XDigit}{1,7})");
-        return ParsedSql.withoutText(Kind.OPTIMIZE, isNumber ? mask : DEFAULT_OPTIMIZATIONS);
     }
 
-    private static ParsedSql ofSetting(String name, boolean isOn) {
-        if (Arrays.stream(Setting.values()).anyMatch(setting -> setting.name().equals(name))) {
-            return ParsedSql.withoutText(isOn ? Kind.SWITCH_ON : Kind.SWITCH_OFF, name);
+    private static ParsedSql optimize(String mask) {
+        if (!mask.matches("|[+-]?(0|[1-9]\\d{0,8}|0X\\p{XDigit}{1,7})")) {
+            return rejected("optimize", "needs a mask such as 0x10002, but has '" + mask + "'");
         }
-        if (ALWAYS_OFF.contains(name) && isOn) {
-            return ParsedSql.rejected("Pando cannot turn on PRAGMA " + name + ", because all transactions share one"
-                    + " connection. Write the SQL so that it works without that setting.");
-        }
-        return ECHOED.contains(name) ? ParsedSql.of(Kind.REPORT, "PRAGMA " + name, "") : ParsedSql.ignored();
+        return ParsedSql.withoutText(Kind.OPTIMIZE, mask.isEmpty() ? DEFAULT_OPTIMIZATIONS : mask);
+    }
+
+    private static ParsedSql ofSetting(String name, String value) {
+        boolean isOn = SettingRule.isOn(value);
+        return switch (name) {
+            case "FOREIGN_KEYS" -> ParsedSql.withoutText(isOn ? Kind.KEYS_ON : Kind.KEYS_OFF, "");
+            case "DEFER_FOREIGN_KEYS", "LEGACY_ALTER_TABLE", "RECURSIVE_TRIGGERS" ->
+                ParsedSql.withoutText(isOn ? Kind.SWITCH_ON : Kind.SWITCH_OFF, name);
+            case "QUERY_ONLY" -> ParsedSql.withoutText(Kind.QUERY_ONLY, Boolean.toString(isOn));
+            case "BUSY_TIMEOUT" -> ParsedSql.of(Kind.REPORT, "PRAGMA " + name, value);
+            default -> ECHOED.contains(name) ? ParsedSql.of(Kind.REPORT, "PRAGMA " + name, "") : ParsedSql.ignored();
+        };
     }
 
     static boolean isLocalTable(String name) {

@@ -36,11 +36,11 @@ public final class WriteEngine {
     public final ChangedRows changed;
     public final Replayer replayer;
     public final SqlCode code;
+    public final DatabaseOptions options;
 
     final FullTextBuffers fullText;
     final ReusedNames reusedNames;
 
-    private final DatabaseOptions options;
     private final MathFunctions math;
     private final RowChecksums checksums;
 

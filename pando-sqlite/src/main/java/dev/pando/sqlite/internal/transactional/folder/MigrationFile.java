@@ -31,6 +31,9 @@ final class MigrationFile {
     private static final Pattern COMMENT_LINE = Pattern.compile(
             "(?m)^[ \\t]*((?:#[ \\t]*)?--.*)|--.*|'[^']*'|\"[^\"]*\"|`[^`]*`|\\[[^\\]]*]|/\\*(?s:.*?)\\*/");
 
+    /** Makes goose replace environment variables, also those without braces. */
+    private static final Pattern SUBSTITUTION = Pattern.compile("(?im)^\\s*--\\s*\\+goose\\s+ENVSUB\\s+ON\\b");
+
     private static final String UNDECODABLE = "\uFFFD";
 
     private MigrationFile() {}
@@ -40,6 +43,10 @@ final class MigrationFile {
         String text = decode(content).replaceFirst("^\uFEFF", "");
         boolean hasLineFeeds = text.contains("\n"); // only a line feed ends a comment for SQLite
         String upSections = upSectionsOf(hasLineFeeds ? text : text.replace('\r', '\n'));
+        if (SUBSTITUTION.matcher(text).find()) {
+            throw new IllegalArgumentException("It has \"+goose ENVSUB ON\", but Pando replaces no placeholders. Write"
+                    + " the values themselves, and remove that comment.");
+        }
         return withSemicolons(upSections);
     }
 

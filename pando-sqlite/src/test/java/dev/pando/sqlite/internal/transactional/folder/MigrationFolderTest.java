@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.jar.JarEntry;
@@ -63,6 +64,35 @@ final class MigrationFolderTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> order("V1__a.sql " + name))
                 .withMessageContaining(name);
+    }
+
+    private static long checksumOf(String sql) {
+        SortedMap<String, byte[]> files = new TreeMap<>(Map.of("V1__a.sql", sql.getBytes(UTF_8)));
+        return new MigrationFolder("db", files).migrations().get(0).checksum();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO t VALUES ('${admin_key}')",
+                "CREATE TABLE \"${prefix}t\" (v DEFAULT 1)",
+                "INSERT INTO ${table} VALUES (1)",
+                "CREATE TABLE t (v DEFAULT 'by ${flyway:user}')",
+                "-- +goose Up\n-- +goose ENVSUB ON\nINSERT INTO t VALUES ('$KEY')"
+            })
+    void placeholderIsRejectedWithItsFile(String sql) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> checksumOf(sql))
+                .withMessageContainingAll("V1__a.sql", "placeholder");
+    }
+
+    @Test
+    void placeholderInACommentOrInAMarkedScriptIsAccepted() {
+        long plain = checksumOf("SELECT '$', '{a}', '$.b'");
+
+        assertThat(checksumOf("SELECT '$', '{a}', '$.b' -- ${name}")).isEqualTo(plain);
+        assertThat(checksumOf("-- placeholderReplacement=false\r\nSELECT 'Dear ${name}'"))
+                .isEqualTo(checksumOf("SELECT 'Dear ${name}';\n-- placeholderReplacement=false"));
     }
 
     @ParameterizedTest

@@ -1,0 +1,84 @@
+package dev.pando.jdbc.internal.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.sqlite.SQLiteConfig;
+
+final class DriverUrlTest {
+    private static DriverUrl parse(String rest, Properties properties) {
+        return DriverUrl.parse(DriverUrl.PREFIX + rest, properties);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            data?journal_mode=WAL?import=old.db      | journal_mode has a second question mark
+            data?user=sa?peers=a,b                   | user has a second question mark
+            data?user=sa;import=old.db               | user has a second question mark or another wrong separator
+            data?import=old.db,found=true            | import has a second question mark or another wrong separator
+            data?user=sa import=old.db               | user has a second question mark or another wrong separator
+            data??import=old.db                      | ?import has a second question mark
+            data?user=sa&amp;import=old.db           | amp;import has a second question mark or another
+            data?journal_mode=WALimport=old.db       | journal_mode must be one of
+            data;import=old.db                       | directory contains ';import='
+            data&jdbc.explicit_readonly=true         | directory contains '&jdbc.explicit_readonly='
+            data,import=old.db                       | directory contains ',import='
+            data/peers=a                             | directory contains '/peers='
+            data&found                               | directory contains '&found'
+            ${DATA_DIR}                              | placeholder ${DATA_DIR}
+            data?import=${OLD}                       | placeholder ${OLD}
+            ~/data                                   | only a shell expands
+            data?import=a.db&import=b.db             | import is given twice
+            data?foreign_keys=on&FOREIGN_KEYS=off    | foreign_keys is given twice
+            data?found=                              | found is empty
+            data?insecure=&lease=5s                  | insecure is empty
+            data?busy_timeout=soon                   | busy_timeout
+            data?mode=memory                         | mode is not supported
+            data?secure_delete=on                    | secure_delete is not supported
+            """)
+    void mistakeIsRejectedByName(String rest, String message) {
+        assertThatThrownBy(() -> parse(rest, new Properties())).hasMessageContaining(message);
+    }
+
+    @Test
+    void propertyMustNotContradictTheUrl() {
+        Properties properties = new SQLiteConfig().toProperties();
+
+        assertThatThrownBy(() -> parse("data?date_class=TEXT", properties))
+                .hasMessageContaining("date_class is given twice, as 'TEXT' and as 'INTEGER'");
+    }
+
+    @Test
+    void ordinarySettingsAreAccepted() {
+        SQLiteConfig config = new SQLiteConfig();
+        config.enforceForeignKeys(true);
+        config.setBusyTimeout(5000);
+        config.setJournalMode(SQLiteConfig.JournalMode.WAL);
+        Properties properties = config.toProperties();
+        properties.putAll(Map.of("user", "", "password", ""));
+
+        DriverUrl url = parse(
+                "/mnt/env=prod/my data?journal_mode=wal&synchronous=NORMAL&foreign_keys=on&busy_timeout=5000&found"
+                        + "&cache_size=-64000&temp_store=2&mmap_size=30000000000&listen=[::1]:10240&",
+                properties);
+
+        assertThat(url.directory()).isEqualTo(Path.of("/mnt/env=prod/my data").toAbsolutePath());
+        assertThat(url.member()).isEqualTo(Map.of("found", "true", "listen", "[::1]:10240"));
+        assertThat(url.connection().busyTimeout()).isEqualTo(Duration.ofSeconds(5));
+        assertThat(url.database().enforcesForeignKeys()).isTrue();
+    }
+
+    @Test
+    void statedDefaultsShareAMemberWithOmittedOnes() {
+        DriverUrl stated = parse("data", new SQLiteConfig().toProperties());
+
+        assertThat(stated.sharesMemberWith(parse("data", new Properties()))).isTrue();
+    }
+}

@@ -1,0 +1,53 @@
+package dev.pando.sqlite.internal.changes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The properties with which sqlite-jdbc turns dates into stored values. The encoded form is a change in the log, and
+ * also the record that results from it. Immutable.
+ *
+ * @param revision the application raises it to replace the settings that its cluster has recorded
+ */
+public record DateSettings(String dateClass, String precision, String pattern, int revision) {
+    /** The first byte, which follows those of {@link Changes}. From protocol level 7 on. */
+    public static final byte FORMAT = 6;
+
+    /** The defaults of sqlite-jdbc. */
+    public static final DateSettings DEFAULT =
+            new DateSettings("INTEGER", "MILLISECONDS", "yyyy-MM-dd HH:mm:ss.SSS", 0);
+
+    public static final String CLASS = "date_class";
+    public static final String PRECISION = "date_precision";
+    public static final String PATTERN = "date_string_format";
+    public static final String REVISION = "date_revision";
+
+    /** Returns sqlite-jdbc's properties, sorted by name. */
+    public Map<String, String> properties() {
+        return new TreeMap<>(Map.of(CLASS, dateClass, PRECISION, precision, PATTERN, pattern));
+    }
+
+    /** Compares everything except the revision. */
+    public boolean convertsLike(DateSettings other) {
+        return dateClass.equals(other.dateClass) && precision.equals(other.precision) && pattern.equals(other.pattern);
+    }
+
+    public byte[] encode() {
+        byte[] lines = String.join("\n", dateClass, precision, pattern).getBytes(UTF_8);
+        return ByteBuffer.allocate(1 + Integer.BYTES + lines.length)
+                .put(FORMAT)
+                .putInt(revision)
+                .put(lines)
+                .array();
+    }
+
+    public static DateSettings decode(byte[] encoded) {
+        ByteBuffer in = ByteBuffer.wrap(encoded).position(1);
+        int revision = in.getInt();
+        String[] lines = UTF_8.decode(in).toString().split("\n", 3);
+        return new DateSettings(lines[0], lines[1], lines[2], revision);
+    }
+}
