@@ -23,6 +23,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.runtime.bootstrap.BackupRestorer;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
+import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.ByteArrayInputStream;
@@ -88,7 +89,7 @@ final class RestorationCrashTest {
         LogOptions options = LogOptions.defaults().withSegmentBytes(64 << 10);
         try (DataDirectory directory = DataDirectory.open(machine.disk(), path, options)) {
             new BackupRestorer(directory, backup, ProtocolLevel.HIGHEST)
-                    .advancing(advanceBy, Raft.options(), new MachineDirectories(machine.disk(), null, path))
+                    .advancing(new Advance(advanceBy, 0), Raft.options(), new MachineDirectories(machine.disk(), null, path))
                     .run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
         } catch (IOException | RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();
