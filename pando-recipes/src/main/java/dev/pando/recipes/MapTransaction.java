@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import static dev.pando.recipes.call.Arguments.required;
-import static dev.pando.recipes.call.Arguments.text;
 
 import dev.pando.ClientSession;
 import dev.pando.Codec;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +36,7 @@ public final class MapTransaction<T> {
 
     private final Machine<MapCommand, MapCommand.Result> machine;
     private final Codec<T> codec;
+    private final Consumer<String> keyCheck;
     private final List<KeyCondition> conditions = new ArrayList<>();
     private final List<MapCommand> changes = new ArrayList<>();
 
@@ -48,9 +49,10 @@ public final class MapTransaction<T> {
      */
     public record Result(boolean done, long version, Optional<String> failedKey) {}
 
-    MapTransaction(Machine<MapCommand, MapCommand.Result> machine, Codec<T> codec) {
+    MapTransaction(Machine<MapCommand, MapCommand.Result> machine, Codec<T> codec, Consumer<String> keyCheck) {
         this.machine = machine;
         this.codec = codec;
+        this.keyCheck = keyCheck;
     }
 
     /** Adds the condition that a key has this {@linkplain MapValue#version version}, or is absent if the version is 0. */
@@ -135,12 +137,13 @@ public final class MapTransaction<T> {
     }
 
     private MapTransaction<T> withCondition(String key, VersionCondition versions, byte @Nullable [] bytes) {
-        KeyCondition condition = new KeyCondition(text(key, "key"), versions, bytes);
+        keyCheck.accept(key);
+        KeyCondition condition = new KeyCondition(key, versions, bytes);
         return add(conditions, condition, "conditions");
     }
 
     private MapTransaction<T> withChange(String key, MapCommand change) {
-        text(key, "key");
+        keyCheck.accept(key);
         if (changes.stream().map(MapCommand::changedKey).anyMatch(key::equals)) {
             throw new IllegalArgumentException(
                     "The transaction already changes the key '" + key + "'. Put or remove each key only once.");

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * A replicated key-value map. Each value has a version, for conditional updates, and may have a time to live, after
@@ -40,6 +41,7 @@ import java.util.function.BiFunction;
  */
 public final class ReplicatedMap {
     private static final long NO_EXPIRY = 0;
+    private static final Consumer<String> ANY_KEY = key -> {};
 
     private static final MapWatch NO_WATCH = new MapWatch() {
         @Override
@@ -52,13 +54,17 @@ public final class ReplicatedMap {
     private final Machine<MapCommand, MapCommand.Result> machine;
     private final MapReader reader;
 
+    /** Throws for a key that this map must not hold. Only the shards of a {@link ShardedMap} have such keys. */
+    private final Consumer<String> keyCheck;
+
     ReplicatedMap(Machine<MapCommand, MapCommand.Result> machine) {
-        this(machine, new MapReader(machine, true));
+        this(machine, new MapReader(machine, true), ANY_KEY);
     }
 
-    private ReplicatedMap(Machine<MapCommand, MapCommand.Result> machine, MapReader reader) {
+    private ReplicatedMap(Machine<MapCommand, MapCommand.Result> machine, MapReader reader, Consumer<String> keyCheck) {
         this.machine = machine;
         this.reader = reader;
+        this.keyCheck = keyCheck;
     }
 
     static MachineType<MapCommand, MapCommand.Result> type(String name) {
@@ -108,7 +114,7 @@ public final class ReplicatedMap {
     public static ReplicatedMap of(ClientSession session, long number, String name) {
         Machine<MapCommand, MapCommand.Result> machine =
                 required(session, "session").machine(type(name), number);
-        return new ReplicatedMap(machine, new MapReader(machine, false));
+        return new ReplicatedMap(machine, new MapReader(machine, false), ANY_KEY);
     }
 
     /**
@@ -119,7 +125,12 @@ public final class ReplicatedMap {
      */
     public ReplicatedMap withTimeout(Duration timeout) {
         Machine<MapCommand, MapCommand.Result> timed = new TimedMachine<>(machine, timeout);
-        return new ReplicatedMap(timed, reader.through(timed));
+        return new ReplicatedMap(timed, reader.through(timed), keyCheck);
+    }
+
+    /** Returns a handle that passes each key to a check before it uses the key. */
+    ReplicatedMap withKeyCheck(Consumer<String> check) {
+        return new ReplicatedMap(machine, reader, check);
     }
 
     /** Returns a view of this map whose values a codec encodes. */
@@ -233,25 +244,25 @@ public final class ReplicatedMap {
      * @return whether the key was present
      */
     public boolean remove(String key) {
-        return Calls.release(machine, new MapCommand.Remove(text(key, "key"), MapCommand.ANY))
+        return Calls.release(machine, new MapCommand.Remove(checked(key), MapCommand.ANY))
                 .done();
     }
 
     /** Asynchronous form of {@link #remove(String)}. */
     public CompletableFuture<Boolean> removeAsync(String key) {
         return Calls.map(
-                machine.submitAsync(new MapCommand.Remove(text(key, "key"), MapCommand.ANY)), MapCommand.Result::done);
+                machine.submitAsync(new MapCommand.Remove(checked(key), MapCommand.ANY)), MapCommand.Result::done);
     }
 
     /** Removes a key if its current version matches. */
     public MapUpdate remove(String key, long version) {
-        return update(Calls.release(machine, new MapCommand.Remove(text(key, "key"), expected(version))));
+        return update(Calls.release(machine, new MapCommand.Remove(checked(key), expected(version))));
     }
 
     /** Asynchronous form of {@link #remove(String, long)}. */
     public CompletableFuture<MapUpdate> removeAsync(String key, long version) {
         return Calls.map(
-                machine.submitAsync(new MapCommand.Remove(text(key, "key"), expected(version))), ReplicatedMap::update);
+                machine.submitAsync(new MapCommand.Remove(checked(key), expected(version))), ReplicatedMap::update);
     }
 
     /** Returns a key's value, using a linearizable read. Returns empty if the key is absent or has expired. */
@@ -260,13 +271,13 @@ public final class ReplicatedMap {
     }
 
     public Optional<MapValue> get(String key, Consistency consistency) {
-        return value(machine.read(new MapCommand.Lookup(text(key, "key")), required(consistency, "consistency")));
+        return value(machine.read(new MapCommand.Lookup(checked(key)), required(consistency, "consistency")));
     }
 
     /** Asynchronous form of {@link #get(String, Consistency)}, with no timeout. */
     public CompletableFuture<Optional<MapValue>> getAsync(String key, Consistency consistency) {
         return Calls.map(
-                machine.readAsync(new MapCommand.Lookup(text(key, "key")), required(consistency, "consistency")),
+                machine.readAsync(new MapCommand.Lookup(checked(key)), required(consistency, "consistency")),
                 ReplicatedMap::value);
     }
 
@@ -293,7 +304,7 @@ public final class ReplicatedMap {
     }
 
     <T> MapTransaction<T> transaction(Codec<T> codec) {
-        return new MapTransaction<>(machine, codec);
+        return new MapTransaction<>(machine, codec, this::checked);
     }
 
     /**
@@ -347,7 +358,7 @@ public final class ReplicatedMap {
      *     since the map was created. To watch from now on, pass the version of a listing with limit 1
      */
     public MapSubscription<MapValue> watch(String key, long afterVersion) {
-        return watch(text(key, "key"), false, afterVersion, (unused, value) -> value);
+        return watch(checked(key), false, afterVersion, (unused, value) -> value);
     }
 
     /** Like {@link #watch(String, long)}, for all keys that start with a prefix. */
@@ -364,9 +375,15 @@ public final class ReplicatedMap {
         return new MapSubscription<>(reader, key, isPrefix, afterVersion, decoder);
     }
 
-    private static MapCommand put(String key, byte[] value, long expected, long ttlMs) {
+    /** Returns a key, or throws {@link IllegalArgumentException} if this map cannot hold it. */
+    String checked(String key) {
+        keyCheck.accept(text(key, "key"));
+        return key;
+    }
+
+    private MapCommand put(String key, byte[] value, long expected, long ttlMs) {
         // The command is encoded immediately, so the caller may modify the bytes afterwards.
-        return new MapCommand.Put(text(key, "key"), required(value, "value"), expected, ttlMs);
+        return new MapCommand.Put(checked(key), required(value, "value"), expected, ttlMs);
     }
 
     static long expected(long version) {

@@ -91,8 +91,9 @@ public final class ShardedMap implements AutoCloseable {
         List<PandoClient> clients = new ArrayList<>();
         try {
             sharding.groups().forEach(group -> clients.add(hosts.lazyGroup(group)));
-            List<ReplicatedMap> maps = clients.stream()
-                    .map(client -> ReplicatedMap.of(client, name))
+            List<ReplicatedMap> maps = IntStream.range(0, shards)
+                    .mapToObj(shard -> ReplicatedMap.of(clients.get(shard), name)
+                            .withKeyCheck(key -> sharding.requireIn(shard, key)))
                     .toList();
             ShardQueries.awaitAny(sharding, maps, timeoutMs);
             return new ShardedMap(sharding, clients, maps);
@@ -111,14 +112,14 @@ public final class ShardedMap implements AutoCloseable {
     }
 
     /**
-     * Returns the shard that holds a key, for its transactions, watches and typed view. Write only keys of that shard
-     * through it: this map ignores others, except in {@link #size}. {@link #groupOf} tells whether two keys share a shard.
+     * Returns the shard that holds a key, for its transactions, watches and typed view. It rejects the keys of other
+     * shards with {@link IllegalArgumentException}. {@link #groupOf} tells whether two keys share a shard.
      */
     public ReplicatedMap shardOf(String key) {
         return shards.get(sharding.shardOf(key));
     }
 
-    /** Returns all shards in the order of {@link #groups}. */
+    /** Returns all shards in the order of {@link #groups}. Each accepts only its own keys. */
     public List<ReplicatedMap> shards() {
         return shards;
     }

@@ -58,6 +58,15 @@ record Sharding(String name, int shards) {
         }
     }
 
+    /** @throws IllegalArgumentException if the key belongs to another shard, where the map would look for it */
+    void requireIn(int shard, String key) {
+        int right = shardOf(key);
+        if (right != shard) {
+            throw new IllegalArgumentException("The key '" + key + "' belongs to shard " + group(right) + ", not to "
+                    + group(shard) + ". Use shardOf(key) for it. A transaction cannot span shards.");
+        }
+    }
+
     String group(int shard) {
         return name + "-" + shard + "-of-" + shards;
     }

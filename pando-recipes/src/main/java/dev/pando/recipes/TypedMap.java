@@ -140,7 +140,7 @@ public final class TypedMap<T> {
     }
 
     public MapSubscription<Value<T>> watch(String key, long afterVersion) {
-        return map.watch(text(key, "key"), false, afterVersion, this::decode);
+        return map.watch(map.checked(key), false, afterVersion, this::decode);
     }
 
     public MapSubscription<Value<T>> watchPrefix(String prefix, long afterVersion) {

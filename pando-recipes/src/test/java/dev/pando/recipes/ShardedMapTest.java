@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.ClosedException;
+import dev.pando.Codec;
 import dev.pando.Consistency;
 import dev.pando.Host;
 import dev.pando.InterruptedOperationException;
@@ -133,11 +134,37 @@ final class ShardedMapTest {
     }
 
     @Test
+    void aShardRejectsTheKeysOfOtherShardsAndChangesNothing() {
+        ShardedMap map = ShardedMap.of(client, "data", SHARDS);
+        String own = keysOf(0).findFirst().orElseThrow();
+        String foreign = keysOf(1).findFirst().orElseThrow();
+        ReplicatedMap shard = map.withTimeout(HOUR).shardOf(own);
+        TypedMap<String> typed = shard.typed(Codec.strings());
+
+        List<Runnable> calls = List.of(
+                () -> shard.transaction().put(own, VALUE).put(foreign, VALUE).commit(),
+                () -> shard.transaction().ifAbsent(foreign).put(own, VALUE).commit(),
+                () -> shard.transaction().remove(foreign).commit(),
+                () -> shard.put(foreign, VALUE),
+                () -> shard.putIfAbsentAsync(foreign, VALUE).join(),
+                () -> shard.remove(foreign),
+                () -> shard.get(foreign),
+                () -> shard.watch(foreign, 0),
+                () -> typed.put(foreign, "value"),
+                () -> typed.watch(foreign, 0));
+
+        assertThat(calls).allSatisfy(call -> assertThatThrownBy(call::run)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll(foreign, GROUPS.get(0), GROUPS.get(1)));
+        assertThat(map.size()).isZero();
+    }
+
+    @Test
     void listingsAndWatchesIgnoreMisplacedKeys() {
         ShardedMap map = ShardedMap.of(client, "data", SHARDS);
         List<String> misplaced = keysOf(0).limit(60).toList();
         List<String> real = List.of(misplaced.get(9), keysOf(3).findFirst().orElseThrow());
-        ReplicatedMap wrong = map.shards().get(3);
+        ReplicatedMap wrong = ReplicatedMap.of(client.group(GROUPS.get(3)), "data");
         ShardedSubscription changes = map.watchPrefix("");
         map.put(real.get(0), VALUE);
         misplaced.stream().map(key -> wrong.putAsync(key, new byte[1])).toList().forEach(CompletableFuture::join);

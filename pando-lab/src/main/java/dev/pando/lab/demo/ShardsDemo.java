@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /**
  * The shards scenario. Clients put each line of the input under a key of its own in a {@link ShardedMap}, at a steady
@@ -164,11 +165,19 @@ final class ShardsDemo {
 
     /** Removes an absent key from each shard. The senders' own puts would reach the last shard only by chance. */
     private void awaitWriteInEachShard() throws InterruptedException {
-        CompletableFuture<Void> all = CompletableFuture.allOf(maps.get(0).shards().stream()
-                .map(shard -> shard.removeAsync("absent"))
+        CompletableFuture<Void> all = CompletableFuture.allOf(cluster.groups().stream()
+                .map(group -> maps.get(0).removeAsync(absentKeyOf(group)))
                 .toArray(CompletableFuture<?>[]::new));
         Await.until(() -> "every shard acknowledges a write", LIMIT, all::isDone);
         ScenarioDriver.checkSucceeded(all, "a write failed");
+    }
+
+    private String absentKeyOf(String group) {
+        return IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> "absent/" + number)
+                .filter(key -> cluster.groupOf(key).equals(group))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void printHosts(GroupListing listing) {

@@ -13,8 +13,11 @@ import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -51,7 +54,7 @@ public final class ShardHeap {
                 List<ShardedMap> maps = Stream.of(first, second)
                         .map(client -> ShardedMap.of(client, MAP, shards, TIMEOUT))
                         .toList();
-                double peak = peakMebibytes(host, maps, rounds);
+                double peak = peakMebibytes(host, maps, keyOfEachShard(shards), rounds);
                 long writes = (long) CLIENTS * BURST * rounds * shards;
                 System.out.printf(
                         Locale.ROOT,
@@ -66,13 +69,23 @@ public final class ShardHeap {
         }
     }
 
-    private static double peakMebibytes(Process host, List<ShardedMap> maps, int rounds) throws IOException {
+    private static Collection<String> keyOfEachShard(int shards) {
+        Map<String, String> keysByGroup = new TreeMap<>();
+        for (int number = 0; keysByGroup.size() < shards; number++) {
+            String key = "key" + number;
+            keysByGroup.putIfAbsent(ShardedMap.groupOf(MAP, shards, key), key);
+        }
+        return keysByGroup.values();
+    }
+
+    private static double peakMebibytes(Process host, List<ShardedMap> maps, Collection<String> keys, int rounds)
+            throws IOException {
         double peak = 0;
         for (int left = rounds - 1; left >= 0; left--) {
             List<CompletableFuture<?>> writes = new ArrayList<>();
-            maps.forEach(map -> map.shards().forEach(shard -> {
+            maps.forEach(map -> keys.forEach(key -> {
                 for (int i = 0; i < BURST; i++) {
-                    writes.add(shard.putAsync("key", VALUE));
+                    writes.add(map.putAsync(key, VALUE));
                 }
             }));
             if (left % ROUNDS_PER_SAMPLE == 0) {
