@@ -82,7 +82,7 @@ public interface Groups {
      * replicas to its trash when it returns.
      *
      * @return the names of the groups that existed
-     * @throws NotDoneException if a name belongs to several clusters; nothing has changed
+     * @throws NotDoneException if a name belongs to several clusters, or also has an orphan; nothing has changed
      */
     List<String> delete(List<String> names);
 
@@ -236,6 +236,7 @@ public interface Groups {
      *
      * @param host any host of the other fleet, or a host that has none
      * @throws NoLeaderException if either metadata group has no quorum; nothing has changed
+     * @throws NotDoneException if the other hosts enforce an access policy, and one of this fleet does not
      * @since 0.4
      */
     default void merge(String host) {

@@ -383,7 +383,8 @@ final class FleetCommandsTest {
             run(OK, "put k " + host.address() + " --group g --via " + host.address());
         }
         Member ofA = a.member("g").orElseThrow();
-        String first = "g --cluster " + ofA.status().cluster();
+        String orphan = ofA.status().cluster().toString();
+        String first = "g --cluster " + orphan;
         String second = "g --cluster " + b.member("g").orElseThrow().status().cluster();
         cli.variable("PANDO_VIA", a.address());
 
@@ -404,6 +405,10 @@ final class FleetCommandsTest {
         run(USAGE, "groups adopt " + first);
         assertThat(run(OK, "groups delete --dry-run " + withShortenedId(first)))
                 .startsWith("plan: delete permanently: g (orphan");
+        // The name alone could mean either cluster.
+        run(FAILED, "groups delete g");
+        assertThat(cli.err()).contains("orphan " + orphan, "--cluster");
+        assertThat(run(OK, "get k --group g")).isEqualTo(b.address());
         assertThat(run(OK, "groups list --trouble")).startsWith("[orphan] g:").doesNotContain("delete");
         HostStatus.RecoveryState oneOrphan = new HostStatus.RecoveryState(
                 /* isFenced= */ false,

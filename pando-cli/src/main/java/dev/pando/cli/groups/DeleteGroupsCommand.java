@@ -33,7 +33,7 @@ final class DeleteGroupsCommand extends PlannedCommand {
     @Option(
             names = "--cluster",
             paramLabel = "ID",
-            description = "Delete only this cluster: an orphan, or one of a name that was started more than once."
+            description = "Delete only this cluster. Required if the name has an orphan, or was started more than once."
                     + ListedClusters.PREFIX_HELP)
     private @Nullable String cluster;
 

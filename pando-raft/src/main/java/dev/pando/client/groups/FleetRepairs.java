@@ -3,6 +3,7 @@ package dev.pando.client.groups;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.AccessDeniedException;
+import dev.pando.AccessStatus;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -23,8 +24,10 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.loop.Async;
 import dev.pando.transport.HostPacket;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -214,6 +217,32 @@ public final class FleetRepairs {
         return states.contains(HostPacket.State.RUNNING) && !states.contains(HostPacket.State.STARTING);
     }
 
+    /**
+     * Fails if one of these names has both an owner and an orphan. A deletion by name removes the owner, although the
+     * caller may mean the orphan.
+     */
+    CompletableFuture<Boolean> requireUnambiguous(Set<String> names) {
+        long startNanos = client.async.loop().nanoTime();
+        CompletableFuture<Request.Directory> read = client.hosts.run(() -> client.async.retry(
+                () -> client.census(List.of(), /* all= */ false)
+                        .thenCompose(census -> readDirectory(census, /* requiresLedger= */ false)),
+                failure -> Hosts.isTransient(failure) && client.elapsed(startNanos) < client.timeoutNanos));
+        return read.thenApply(directory -> {
+            Map<String, ClusterId> orphans = new HashMap<>();
+            directory.groups().stream()
+                    .filter(group -> group.isOrphan() && names.contains(group.name()))
+                    .forEach(orphan -> orphans.put(orphan.name(), orphan.cluster()));
+            for (GroupRecord group : directory.groups()) {
+                if (!group.isOrphan() && orphans.containsKey(group.name())) {
+                    throw new NotDoneException("The name '" + group.name() + "' belongs to cluster " + group.cluster()
+                            + ", and also has the orphan " + orphans.get(group.name()) + ". Nothing has changed."
+                            + " Name the one to delete by its cluster id (in the CLI, with --cluster).");
+                }
+            }
+            return true;
+        });
+    }
+
     /** Merges the fleet of the host at an address into the client's. Returns false if they are one fleet already. */
     public CompletableFuture<Boolean> merge(String address) {
         return client.hosts.run(() -> describe(address).thenCompose(other -> findOwnFleetAndInvite(address, other)));
@@ -225,6 +254,7 @@ public final class FleetRepairs {
 
     private CompletableFuture<Boolean> invite(String address, HostInfo other, Census census) {
         if (!other.hasFleet()) {
+            requireKeptPolicy(census.found(), List.of(other));
             return client.enrol(List.of(address), /* excusesDead= */ true).thenApply(members -> true);
         }
         // The client's addresses may include hosts of the other fleet.
@@ -243,33 +273,60 @@ public final class FleetRepairs {
         String hint = other.lacksPolicy() && !own.lacksPolicy()
                 ? " It has no access policy. Restart it with --access-file, or with --allow-no-policy."
                 : "";
-        return requireNoTwins(census.route(own.address()), own, address, other)
+        return requireCompatibleHosts(census.route(own.address()), own, address, other)
                 .thenCompose(checked -> census.call(own, new Request.Commit(invitation)))
                 .thenCompose(done -> awaitEntry(address, own.fleet(), hint));
+    }
+
+    private CompletableFuture<Boolean> requireCompatibleHosts(
+            String ownRoute, HostInfo own, String otherRoute, HostInfo other) {
+        if (own.succeeds(other.fleet())) {
+            return completedFuture(true); // the merge only gives up the old fleet
+        }
+        return runningHosts(ownRoute, own).thenCombine(runningHosts(otherRoute, other), (ours, theirs) -> {
+            requireNoTwins(ours, theirs);
+            requireKeptPolicy(ours, theirs);
+            return true;
+        });
     }
 
     /**
      * Fails if each fleet has a host that runs on a copy of the same directory. One of the two would be fenced during the
      * merge, which cannot be undone, and its fleet might need it to finish that merge.
      */
-    private CompletableFuture<Boolean> requireNoTwins(
-            String ownRoute, HostInfo own, String otherRoute, HostInfo other) {
-        if (own.succeeds(other.fleet())) {
-            return completedFuture(true); // the merge only gives up the old fleet
-        }
-        return runningHosts(ownRoute, own).thenCombine(runningHosts(otherRoute, other), (ours, theirs) -> {
-            for (HostInfo host : ours) {
-                for (HostInfo candidate : theirs) {
-                    if (Objects.equals(host.id(), candidate.id())
-                            && !host.address().equals(candidate.address())) {
-                        throw new NotDoneException("Hosts " + host.address() + " and " + candidate.address()
-                                + " run on copies of the same data directory. Nothing has changed. Stop one of them"
-                                + " permanently, and repeat the merge.");
-                    }
+    private static void requireNoTwins(List<HostInfo> ours, List<HostInfo> theirs) {
+        for (HostInfo host : ours) {
+            for (HostInfo candidate : theirs) {
+                if (Objects.equals(host.id(), candidate.id()) && !host.address().equals(candidate.address())) {
+                    throw new NotDoneException("Hosts " + host.address() + " and " + candidate.address()
+                            + " run on copies of the same data directory. Nothing has changed. Stop one of them"
+                            + " permanently, and repeat the merge.");
                 }
             }
-            return true;
-        });
+        }
+    }
+
+    /**
+     * Fails if all hosts that would move enforce an access policy, and one of ours does not. Their groups could later be
+     * placed on that host, where every client has all rights.
+     */
+    private static void requireKeptPolicy(List<HostInfo> ours, List<HostInfo> theirs) {
+        if (theirs.isEmpty() || !theirs.stream().allMatch(FleetRepairs::enforcesPolicy)) {
+            return;
+        }
+        for (HostInfo host : ours) {
+            if (!enforcesPolicy(host)) {
+                throw new NotDoneException("Host " + theirs.get(0).address() + " enforces an access policy, but "
+                        + host.address() + " does not, so the merge would open its groups to every client. Nothing has"
+                        + " changed. Restart this fleet's hosts with accessFile() (--access-file) or authorizer(), or"
+                        + " remove the policy from the other hosts first.");
+            }
+        }
+    }
+
+    private static boolean enforcesPolicy(HostInfo host) {
+        AccessStatus.Mode mode = host.details().access().mode();
+        return mode == AccessStatus.Mode.ENFORCE || mode == AccessStatus.Mode.CUSTOM;
     }
 
     /** Returns the hosts of a host's fleet that respond and are not fenced as copies. */

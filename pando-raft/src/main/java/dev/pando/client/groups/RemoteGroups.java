@@ -138,6 +138,9 @@ public final class RemoteGroups implements Groups {
             return List.of();
         }
         await(client().enrol(List.of(), false));
+        if (goal.kind() == Goal.Kind.DELETE) {
+            await(client().repairs().requireUnambiguous(goal.names()));
+        }
         return new OperationCall(client(), listener, (step, left) -> {})
                 .run(goal)
                 .groups();

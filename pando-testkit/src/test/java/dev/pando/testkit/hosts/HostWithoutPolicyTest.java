@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Fleet;
 import dev.pando.JoinException;
+import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.client.hosts.HostRequests;
@@ -141,9 +142,7 @@ final class HostWithoutPolicyTest {
     @Test
     void aHostThatDeclinesAMergeKeepsServingAndEntersOnceItHasThePolicy() {
         form();
-        SimulatedHost open = fleet.addHost();
-        Goal creation = Goal.creation(Goal.Kind.ENSURE, List.of("own"), /* replicas= */ 1);
-        FleetScenario.assertDone(fleet.await(fleet.callerOf(List.of(open)).run(creation)));
+        SimulatedHost open = newOpenFleet();
 
         Throwable failure =
                 fleet.failureOf(fleet.callerOf(first).client().repairs().merge(open.address()));
@@ -156,6 +155,52 @@ final class HostWithoutPolicyTest {
         fleet.awaitEnrolled(fleet.hosts());
         assertThat(fleet.state().groups()).containsOnlyKeys("orders", "own");
         assertThat(failure).hasMessageContaining("--access-file");
+    }
+
+    @Test
+    void aFleetThatEnforcesAPolicyIsNotMergedIntoOneThatDoesNot() {
+        form();
+        SimulatedHost open = newOpenFleet();
+
+        assertMergeIsRejected(open, first.get(0));
+
+        open.kill();
+        open.tune(HostWithoutPolicyTest::withPolicy);
+        fleet.restart(open);
+        fleet.awaitEnrolled(List.of(open));
+        fleet.await(fleet.callerOf(List.of(open))
+                .client()
+                .repairs()
+                .merge(first.get(0).address()));
+        assertThat(fleetOf(first.get(0))).isEqualTo(fleetOf(open));
+    }
+
+    @Test
+    void aStandaloneHostThatEnforcesAPolicyIsNotMergedIntoAFleetThatDoesNot() {
+        SimulatedHost guarded = first.get(0);
+        guarded.tune(HostWithoutPolicyTest::withPolicy);
+        fleet.restart(guarded);
+        fleet.start(guarded, "orders");
+
+        assertMergeIsRejected(newOpenFleet(), guarded);
+    }
+
+    private SimulatedHost newOpenFleet() {
+        SimulatedHost open = fleet.addHost();
+        Goal creation = Goal.creation(Goal.Kind.ENSURE, List.of("own"), /* replicas= */ 1);
+        FleetScenario.assertDone(fleet.await(fleet.callerOf(List.of(open)).run(creation)));
+        return open;
+    }
+
+    private void assertMergeIsRejected(SimulatedHost open, SimulatedHost guarded) {
+        Throwable failure =
+                fleet.failureOf(fleet.callerOf(List.of(open)).client().repairs().merge(guarded.address()));
+        fleet.runFor(10_000);
+
+        assertThat(failure)
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContainingAll(open.address(), "--access-file");
+        assertThat(fleetOf(guarded)).isNotEqualTo(fleetOf(open));
     }
 
     @Test
