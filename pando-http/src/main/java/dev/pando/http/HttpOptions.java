@@ -221,7 +221,7 @@ public final class HttpOptions {
     }
 
     /**
-     * Like {@link #map}, for several maps. A request uses the first, unless it has the query parameter {@code map}.
+     * Like {@link #map}, for several maps. A request must then select one with the query parameter {@code map}.
      *
      * @since 0.4
      */
@@ -246,7 +246,7 @@ public final class HttpOptions {
     }
 
     /**
-     * Like {@link #locks}, for several tables. A request uses the first, unless it has the query parameter {@code locks}.
+     * Like {@link #locks}, for several tables. A request must then select one with the query parameter {@code locks}.
      *
      * @since 0.4
      */

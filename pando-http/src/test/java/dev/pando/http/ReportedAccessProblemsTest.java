@@ -117,7 +117,7 @@ class ReportedAccessProblemsTest {
         try (HttpServer server = teams.http.start(member, ":0")) {
             Client client = anonymous(server);
             for (String scheme : List.of("bearer ", "BEARER  ")) {
-                assertThat(client.get("/keys", "Authorization", scheme + secret("a"))
+                assertThat(client.get("/keys?map=a-map", "Authorization", scheme + secret("a"))
                                 .status())
                         .isEqualTo(200);
             }
@@ -130,7 +130,7 @@ class ReportedAccessProblemsTest {
             Client client = client(server, "without-grants");
             for (String owner : List.of("first", "second")) {
                 String body = "{\"owner\": \"" + owner + "\", \"leaseMs\": 1000, \"waitMs\": 60000}";
-                assertThat(client.postJson("/locks/l/acquire", body, bearer("a"))
+                assertThat(client.postJson("/locks/l/acquire?locks=a-locks", body, bearer("a"))
                                 .status())
                         .isEqualTo(200);
             }
@@ -144,12 +144,12 @@ class ReportedAccessProblemsTest {
         try (HttpServer server = teams.http.start(member, ":0")) {
             Client client = anonymous(server);
             applyPolicy(POLICY + next);
-            assertThat(client.get("/keys", bearer("a")).status()).isEqualTo(200);
-            assertThat(client.get("/keys", bearer("next")).status()).isEqualTo(200);
+            assertThat(client.get("/keys?map=a-map", bearer("a")).status()).isEqualTo(200);
+            assertThat(client.get("/keys?map=a-map", bearer("next")).status()).isEqualTo(200);
 
             applyPolicy(POLICY.replace(tokenLine("a"), next));
-            assertThat(client.get("/keys", bearer("a")).status()).isEqualTo(401);
-            assertThat(client.get("/keys", bearer("next")).status()).isEqualTo(200);
+            assertThat(client.get("/keys?map=a-map", bearer("a")).status()).isEqualTo(401);
+            assertThat(client.get("/keys?map=a-map", bearer("next")).status()).isEqualTo(200);
         }
     }
 
@@ -159,11 +159,12 @@ class ReportedAccessProblemsTest {
         mountSecret("old");
         Path token = Files.createSymbolicLink(dir.resolve("token"), Path.of("..data/token"));
         try (HttpServer server = teams.http.tokenFile(token).start(member, ":0");
-                Client.Stream watch = anonymous(server).follow("/map", bearer("old"))) {
+                Client.Stream watch = anonymous(server).follow("/map?map=a-map", bearer("old"))) {
             mountSecret("new");
 
             assertThat(watch.next().data().toString()).contains("token was withdrawn");
-            assertThat(anonymous(server).get("/keys", bearer("new")).status()).isEqualTo(200);
+            assertThat(anonymous(server).get("/keys?map=a-map", bearer("new")).status())
+                    .isEqualTo(200);
         }
     }
 
@@ -191,7 +192,7 @@ class ReportedAccessProblemsTest {
     @Test
     void anInvalidTokenIsAuditedWithItsAddressUnlikeConsul4706() throws Exception {
         try (HttpServer server = auditedServer()) {
-            anonymous(server).get("/keys", bearer("outdated"));
+            anonymous(server).get("/keys?map=a-map", bearer("outdated"));
         }
         assertThat(auditLines).singleElement().asString().contains("127.0.0.1:", "token is invalid");
     }
@@ -199,8 +200,8 @@ class ReportedAccessProblemsTest {
     @Test
     void secretsInAUrlAreNotAuditedUnlikeVault1820() throws Exception {
         try (HttpServer server = auditedServer()) {
-            client(server, "b").get("/map/" + secret("a"));
-            anonymous(server).get("/keys?token=" + secret("a"));
+            client(server, "b").get("/map/" + secret("a") + "?map=a-map");
+            anonymous(server).get("/keys?map=a-map&token=" + secret("a"));
         }
         assertThat(auditLines).hasSize(2).noneMatch(line -> line.contains(secret("a")));
     }

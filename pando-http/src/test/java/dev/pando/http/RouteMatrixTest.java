@@ -7,10 +7,12 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.http.request.Exchange;
 import dev.pando.http.request.Route;
+import dev.pando.http.request.Rule;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -145,7 +147,8 @@ class RouteMatrixTest {
                         .replace("/counters/{name}", "/counters/a-counter")
                         .replace("/services/{name}", "/services/a-bank")
                         .replace("{group}", "a-group")
-                        .replaceAll("\\{\\w+}", "x");
+                        .replaceAll("\\{\\w+}", "x")
+                + selection(route);
         boolean hasBody = route.method().equals("POST") || route.method().equals("PUT");
         String body = hasBody ? "[]" : "";
         clients.forEach((caller, client) -> {
@@ -156,6 +159,14 @@ class RouteMatrixTest {
                 mistakes.add(caller + " " + route.method() + " " + path + ": " + found + ", not " + wanted);
             }
         });
+    }
+
+    /** Returns the query that selects team A's map or lock table, if the route uses one. */
+    private static String selection(Route route) {
+        return Optional.ofNullable(route.rule())
+                .flatMap(Rule::selector)
+                .map(selector -> "?" + selector + "=a-" + selector)
+                .orElse("");
     }
 
     private static String expectedOutcome(String caller, Expected expected, boolean isInGroup) {

@@ -55,7 +55,7 @@ class TeamsTest {
                 HttpServer server = teams.http.start(teams.member(), ":0")) {
             Client a = client(server, "a");
             Client b = client(server, "b");
-            a.send("PUT", "/map/k", "of a");
+            a.send("PUT", "/map/k?map=a-map", "of a");
             b.send("PUT", "/map/k?map=b-map", "of b");
             b.postJson("/locks/l/acquire?locks=b-locks", "{\"owner\": \"bob\", \"leaseMs\": 600000}");
 
@@ -64,7 +64,7 @@ class TeamsTest {
             assertThat(a.get("/map/k?map=b-map").text()).contains("lacks the role 'read' on */b-map");
             assertThat(b.get("/map/k?map=").status()).isEqualTo(403);
             assertThat(b.get("/locks?locks=b-locks").text()).contains("bob");
-            assertThat(a.get("/locks").text()).doesNotContain("bob");
+            assertThat(a.get("/locks?locks=a-locks").text()).doesNotContain("bob");
             assertListingsHideTheOtherTeam(a, b);
             assertStolenKeyRevealsNoResult(a, b);
         }
@@ -143,14 +143,14 @@ class TeamsTest {
     void withdrawalEndsStreamsAndWaitsWithTheCause() throws Exception {
         try (TeamServer teams = new TeamServer(dir, POLICY);
                 HttpServer server = teams.http.start(teams.member(), ":0");
-                Client.Stream byGrant = client(server, "a").follow("/map");
-                Client.Stream byToken = anonymous(server).follow("/map", bearer("a"));
+                Client.Stream byGrant = client(server, "a").follow("/map?map=a-map");
+                Client.Stream byToken = anonymous(server).follow("/map?map=a-map", bearer("a"));
                 Client.Stream byDenyList = client(server, "b").follow("/map?map=b-map");
                 Client.Stream kept = client(server, "ops").follow("/map?map=b-map")) {
             Client a = client(server, "a");
             String acquire = "{\"owner\": \"a\", \"leaseMs\": 600000, \"waitMs\": 600000}";
-            a.postJson("/locks/l/acquire", acquire);
-            var wait = CompletableFuture.supplyAsync(() -> a.postJson("/locks/l/acquire", acquire));
+            a.postJson("/locks/l/acquire?locks=a-locks", acquire);
+            var wait = CompletableFuture.supplyAsync(() -> a.postJson("/locks/l/acquire?locks=a-locks", acquire));
 
             // Removes team a's grant and token, and denies team b's certificate.
             teams.changePolicy(
@@ -186,16 +186,36 @@ class TeamsTest {
         }
     }
 
+    /** Servers may list their maps in different orders, so none of them can be the default. */
+    @Test
+    void aRequestThatSelectsNoneOfSeveralMapsOrLockTablesIsRejected() throws Exception {
+        try (TeamServer teams = new TeamServer(dir, POLICY);
+                HttpServer server = teams.http.start(teams.member(), ":0")) {
+            Client ops = client(server, "ops");
+
+            Client.Response put = ops.send("PUT", "/map/k", "v");
+            Client.Response acquire = ops.postJson("/locks/l/acquire", "{\"owner\": \"bob\", \"leaseMs\": 600000}");
+
+            assertThat(List.of(put.status(), acquire.status())).containsOnly(400);
+            assertThat(put.text()).contains("?map=NAME");
+            assertThat(acquire.text()).contains("?locks=NAME");
+            assertThat(ops.get("/map/k?map=a-map").status()).isEqualTo(404);
+            assertThat(ops.get("/locks?locks=a-locks").text()).doesNotContain("bob");
+        }
+    }
+
     @Test
     void auditModeGivesAnonymousCallersAndTheReadTokenNoNewRights() throws Exception {
         try (TeamServer teams = new TeamServer(dir, "mode audit\ngrant anonymous monitor *");
                 HttpServer server = teams.http.readToken(secret("read")).start(teams.member(), ":0")) {
             Client anonymous = anonymous(server);
 
-            assertThat(client(server, "a").get("/keys").status()).isEqualTo(200);
+            assertThat(client(server, "a").get("/keys?map=a-map").status()).isEqualTo(200);
             assertThat(anonymous.get("/status").status()).isEqualTo(200);
-            assertThat(anonymous.get("/keys").status()).isEqualTo(401);
-            assertThat(anonymous.send("PUT", "/map/k", "v", bearer("read")).status())
+            assertThat(anonymous.get("/keys?map=a-map").status()).isEqualTo(401);
+            assertThat(anonymous
+                            .send("PUT", "/map/k?map=a-map", "v", bearer("read"))
+                            .status())
                     .isEqualTo(403);
         }
     }
@@ -206,7 +226,7 @@ class TeamsTest {
         try (TeamServer teams = new TeamServer(dir, POLICY)) {
             Member member = teams.member();
             try (HttpServer server = teams.http.start(wrap(member, member.closed()), ":0")) {
-                assertThat(client(server, "b").get("/keys").status()).isEqualTo(403);
+                assertThat(client(server, "b").get("/keys?map=a-map").status()).isEqualTo(403);
             }
             assertThatThrownBy(
                             () -> teams.http.start(wrap(member, member.closed().copy()), ":0"))
@@ -246,7 +266,7 @@ class TeamsTest {
             Client ops = client(server, "ops");
             ops.send("PUT", "/quota?map=b-map", "{\"quotaBytes\": 9000}");
             ops.send("DELETE", "/members/17", "");
-            client(server, "a").send("PUT", "/map/private-key", "private value");
+            client(server, "a").send("PUT", "/map/private-key?map=a-map", "private value");
             ops.get("/status", bearer("private"));
         }
 

@@ -22,8 +22,8 @@ final class LogContentOptions {
             names = "--map",
             paramLabel = "NAME",
             description = "Run a replicated map with this name on the log. Must be the same on all members,"
-                    + " including those that join. Rules out `pando append`. May be repeated; HTTP requests use the"
-                    + " first map unless they name another.")
+                    + " including those that join. Rules out `pando append`. May be repeated; HTTP requests must"
+                    + " then name their map.")
     private List<String> maps = List.of();
 
     @Option(

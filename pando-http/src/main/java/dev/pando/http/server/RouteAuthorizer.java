@@ -5,7 +5,6 @@ import dev.pando.access.Permission;
 import dev.pando.http.access.Admission;
 import dev.pando.http.access.Rights;
 import dev.pando.http.context.ServerSettings;
-import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.Exchange;
 import dev.pando.http.request.Route;
@@ -28,21 +27,16 @@ public final class RouteAuthorizer {
 
     private static final Rule LOG_READ = RouteRules.of("GET", "/log");
 
-    // The state machines for requests that select none. Each name is empty if none of its kind is served.
-    private final String defaultMap;
-    private final String defaultLocks;
+    // The names of the served maps and lock tables.
+    private final List<String> maps;
+    private final List<String> lockTables;
 
-    private final boolean hasSeveralMaps;
-    private final boolean hasSeveralLockTables;
     /** 0 unless a sharded map is served. */
     private final int shards;
 
     public RouteAuthorizer(ServerSettings settings) {
-        this.defaultMap =
-                settings.maps().stream().map(WatchedMap::name).findFirst().orElse("");
-        this.defaultLocks = settings.recipes().locks().stream().findFirst().orElse("");
-        this.hasSeveralMaps = settings.maps().size() > 1;
-        this.hasSeveralLockTables = settings.recipes().locks().size() > 1;
+        this.maps = settings.maps().stream().map(WatchedMap::name).toList();
+        this.lockTables = settings.recipes().locks();
         this.shards = settings.shards();
     }
 
@@ -73,14 +67,10 @@ public final class RouteAuthorizer {
         boolean hasTargetInBody = rule.role() == AccessRole.ADMIN
                 && !List.of("DELETE", "GET").contains(route.method())
                 && rule.scope() != Rule.Scope.SERVICE;
-        try {
-            if (hasTargetInBody) {
-                rights.requireQuietly(action, needed); // Admission.bodyParsed audits it
-            } else {
-                rights.require(action, needed);
-            }
-        } catch (ProblemException denial) {
-            throw withSelectorAdvice(denial, rule, exchange);
+        if (hasTargetInBody) {
+            rights.requireQuietly(action, needed); // Admission.bodyParsed audits it
+        } else {
+            rights.require(action, needed);
         }
         if (rule.equals(LOG_READ)) {
             rights.auditLogRead(action);
@@ -88,31 +78,28 @@ public final class RouteAuthorizer {
         return new Admission(rights, action, needed, machine);
     }
 
-    /** A caller that is denied the default map or lock table probably meant another one. */
-    private ProblemException withSelectorAdvice(ProblemException denial, Rule rule, Exchange exchange) {
-        boolean hasChoice = (rule.scope() == Rule.Scope.MAP && hasSeveralMaps)
-                || (rule.scope() == Rule.Scope.LOCKS && hasSeveralLockTables);
-        Optional<String> omitted =
-                rule.selector().filter(name -> exchange.query(name).isEmpty());
-        if (denial.problem() != Problem.ACCESS_DENIED || !hasChoice || omitted.isEmpty()) {
-            return denial;
-        }
-        return denial.with(
-                "whatToDo",
-                "The request went to the first of several state machines. Select another with ?" + omitted.get()
-                        + "=NAME, or ask an administrator for the role.");
-    }
-
     /** Returns the name of the state machine that the request addresses; empty if it addresses no single one. */
     private String machine(Rule rule, Exchange exchange) {
         Optional<String> selected = rule.selector().flatMap(exchange::query);
         return switch (rule.scope()) {
-            case MAP, MAP_QUOTA -> selected.orElse(defaultMap);
-            case LOCKS -> selected.orElse(defaultLocks);
+            case MAP, MAP_QUOTA -> selected.orElseGet(() -> onlyOne(maps, "maps", "map"));
+            case LOCKS -> selected.orElseGet(() -> onlyOne(lockTables, "lock tables", "locks"));
             case NAMED_MACHINE -> exchange.parameter();
             case SERVICE -> rule.service();
             case ANY_MACHINE, WHOLE_GROUP, NAMED_GROUP -> "";
         };
+    }
+
+    /**
+     * Returns the state machine for a request that selects none; empty if none of its kind is served. The first of
+     * several is no default, because another server may list them in another order.
+     */
+    private static String onlyOne(List<String> served, String kind, String selector) {
+        if (served.size() > 1) {
+            throw ProblemException.invalid(
+                    "This server has several " + kind + ". Select one with ?" + selector + "=NAME.");
+        }
+        return served.isEmpty() ? "" : served.get(0);
     }
 
     private Permission permission(Rule rule, Rights rights, String machine, String parameter) {
