@@ -4,14 +4,11 @@ import dev.pando.RaftException;
 import dev.pando.recipes.LockAttempt;
 import dev.pando.recipes.ReplicatedLock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -39,9 +36,6 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private final ReplicatedLock locks;
     private final String owner;
 
-    /** The locks to release on close. Each leaves when it is released or extended, or its lease ends. */
-    private final Set<Held> held = ConcurrentHashMap.newKeySet();
-
     private volatile boolean isClosed;
 
     ShedLockProvider(ReplicatedLock locks, String owner) {
@@ -61,7 +55,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
             if (!attempt.acquired()) {
                 return Optional.empty();
             }
-            return hold(configuration, attempt.holder().token());
+            return Optional.of(new Held(configuration, attempt.holder().token()));
         } catch (RuntimeException e) {
             // The task will not run, so a late grant must not block the other instances.
             request.thenAccept(late -> {
@@ -75,20 +69,6 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
     private static Duration lease(LockConfiguration configuration) {
         return Collections.max(List.of(MIN_LEASE, configuration.getLockAtMostFor()));
-    }
-
-    /** Tracks a granted lock until it ends. If the provider has closed, releases the lock and returns empty. */
-    private Optional<SimpleLock> hold(LockConfiguration configuration, long token) {
-        Held lock = new Held(configuration, token);
-        held.add(lock);
-        long leaseMs = TimeUnit.MILLISECONDS.convert(lease(configuration));
-        lock.ended.completeOnTimeout(true, leaseMs, TimeUnit.MILLISECONDS);
-        lock.ended.thenRun(() -> held.remove(lock));
-        if (isClosed) { // a concurrent close may have missed the lock
-            lock.release().join();
-            return Optional.empty();
-        }
-        return Optional.of(lock);
     }
 
     /** Returns a copy with a timeout. The request itself continues. */
@@ -108,22 +88,14 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
         }
     }
 
-    /** Unlocks all locks, which still observe {@code lockAtLeastFor}, and grants no more. */
+    /** Grants no more locks. Releasing those that are held would let their tasks run on two instances at once. */
     @Override
     public void close() {
         isClosed = true;
-        List<CompletableFuture<Boolean>> releases = new ArrayList<>();
-        for (Held lock : held) {
-            CompletableFuture<Boolean> release = lock.release();
-            releases.add(release);
-        }
-        releases.forEach(CompletableFuture::join);
     }
 
     private final class Held extends AbstractSimpleLock {
         private final long token;
-        /** Completes when the provider no longer needs to track this lock. The value has no meaning. */
-        private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
         Held(LockConfiguration configuration, long token) {
             super(configuration);
@@ -131,26 +103,18 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
         }
 
         @Override
-        protected void doUnlock() {
-            if (!isClosed) {
-                release().join();
-            }
-        }
-
-        @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
             String name = extended.getName();
-            if (isClosed || isOverdue()) {
+            if (isOverdue()) {
                 doUnlock();
                 return Optional.empty();
             }
             CompletableFuture<Boolean> renewal = locks.renewAsync(name, token, lease(extended));
             boolean isHeld = await(renewal, name);
-            ended.complete(true);
             if (!isHeld) {
                 return Optional.empty();
             }
-            return hold(extended, token);
+            return Optional.of(new Held(extended, token));
         }
 
         /** The cluster's clock can lag, so the lease may still be valid although {@code lockAtMostFor} has passed. */
@@ -162,7 +126,8 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
          * Unlocks, or shortens the lease to the rest of {@code lockAtLeastFor}. A failure is only logged, because it
          * would otherwise replace the result of a task that has run.
          */
-        CompletableFuture<Boolean> release() {
+        @Override
+        protected void doUnlock() {
             String name = lockConfiguration.getName();
             long remainingMs = TimeUnit.MILLISECONDS.convert(
                     Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil()));
@@ -172,15 +137,11 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
             } else {
                 request = locks.unlockAsync(name, token);
             }
-            return timed(request).handle((wasHeld, failure) -> {
-                if (failure != null) {
-                    log.warn(
-                            "The release of lock '{}' was not confirmed. It may stay held for lockAtMostFor.",
-                            name,
-                            failure);
-                }
-                return ended.complete(true);
-            });
+            try {
+                timed(request).join();
+            } catch (CompletionException e) {
+                log.warn("The release of lock '{}' was not confirmed. It may stay held for lockAtMostFor.", name, e);
+            }
         }
     }
 }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
@@ -117,20 +116,14 @@ final class LockAdaptersTest {
     }
 
     @Test
-    void adaptersKeepNothingPerKey() {
+    void registryKeepsNothingPerKey() {
         application.run(context -> {
             var registry = context.getBean(LockRegistry.class);
-            LockProvider provider = context.getBean(LockProvider.class);
             for (int i = 0; i < 20; i++) {
                 assertThat(registry.obtain("key " + i).tryLock()).isTrue();
                 registry.obtain("key " + i).unlock();
-                provider.lock(task("key " + i, Duration.ZERO))
-                        .flatMap(lock -> lock.extend(HOUR, Duration.ZERO))
-                        .orElseThrow()
-                        .unlock();
             }
             assertThat(context.getBean(FencedLocks.class)).extracting("holds").isEqualTo(Map.of());
-            assertThat(provider).extracting("held").isEqualTo(Set.of());
             assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(new Object()));
         });
     }
@@ -189,11 +182,8 @@ final class LockAdaptersTest {
                 assertThat(table.holder("job").orElseThrow().expiresAtMs()).isGreaterThanOrEqualTo(HOUR.toMillis());
                 events.add("extended");
             });
-            assertThat(context.getBean(LockProvider.class).lock(task("open", Duration.ZERO)))
-                    .isPresent();
         });
         assertThat(events).containsExactly("extended");
-        assertThat(table.holder("open")).isEmpty();
     }
 
     @Test
@@ -207,10 +197,11 @@ final class LockAdaptersTest {
     }
 
     @Test
-    void closingReleasesLocksAfterExecutorsButObservesLockAtLeastFor() {
-        Supplier<List<String>> held = () -> Stream.of("registry", "task", "at least")
+    void closingReleasesFencedLocksAfterExecutorsButNotTheLockOfARunningTask() {
+        Supplier<List<String>> held = () -> Stream.of("registry", "task")
                 .filter(name -> table.holder(name).isPresent())
                 .toList();
+        List<SimpleLock> running = new ArrayList<>();
         // The scheduler records which locks are still held when Spring destroys it.
         application
                 .withBean(ThreadPoolTaskScheduler.class, () -> new ThreadPoolTaskScheduler() {
@@ -225,11 +216,15 @@ final class LockAdaptersTest {
                                     .obtain("registry")
                                     .tryLock())
                             .isTrue();
-                    context.getBean(LockProvider.class).lock(task("task", Duration.ZERO));
-                    context.getBean(LockProvider.class).lock(task("at least", HOUR));
+                    running.add(context.getBean(LockProvider.class)
+                            .lock(task("task", Duration.ZERO))
+                            .orElseThrow());
                 });
-        assertThat(events).containsExactly("registry", "task", "at least");
-        assertThat(held.get()).containsExactly("at least");
+        assertThat(events).containsExactly("registry", "task");
+        assertThat(held.get()).containsExactly("task");
+
+        running.get(0).unlock();
+        assertThat(held.get()).isEmpty();
     }
 
     @Test
