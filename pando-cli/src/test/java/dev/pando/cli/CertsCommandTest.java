@@ -219,6 +219,15 @@ final class CertsCommandTest {
     }
 
     @Test
+    void aSecondDeploymentsWildcardGetsTheSameCaOnlyBesideAnExistingMember() throws Exception {
+        certs("*.shop.default.svc");
+
+        assertFailsAndChangesNothing("*.notes.default.svc", 2, "all rights on each other");
+
+        assertThat(certs("*.shop.default.svc,*.notes.default.svc")).contains("created member-_.notes.default.svc.crt");
+    }
+
+    @Test
     void anotherRunAddsCertificatesUnderTheSameCa() throws Exception {
         certs("a");
         Map<String, String> before = files();

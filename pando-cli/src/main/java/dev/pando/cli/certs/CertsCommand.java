@@ -145,6 +145,7 @@ public final class CertsCommand implements Callable<Integer> {
         List<CertificateHost> shared = parseHosts(sharedHosts);
         Stream.concat(members.stream().filter(host -> !existing.contains(directory.member(host))), shared.stream())
                 .forEach(host -> requireUsable(host, members.size() == 1 ? members : List.of(), shared));
+        requireSameDeployment(members, directory, existing);
         Issuance issuance = new Issuance(directory, authorityKey(), days, shared, onExisting());
         for (CertificateHost host : members) {
             issuance.member(host);
@@ -159,6 +160,22 @@ public final class CertsCommand implements Callable<Integer> {
             }
         }
         return issuance.commit();
+    }
+
+    /**
+     * A wildcard covers all members of a deployment, so a new one usually belongs to another deployment. Naming an
+     * existing member beside it declares that it does not.
+     */
+    private void requireSameDeployment(
+            List<CertificateHost> members, TlsDirectory directory, List<TlsDirectory.Pair> existing) {
+        boolean hasMembers = existing.stream().anyMatch(TlsDirectory.Pair::isMember);
+        boolean namesExistingMember = members.stream().map(directory::member).anyMatch(existing::contains);
+        boolean hasWildcard = members.stream().anyMatch(CertificateHost::isWildcard);
+        require(
+                !hasMembers || !hasWildcard || namesExistingMember,
+                out + " already has the CA of other members, and all members of one CA have all rights on each other."
+                        + " For another deployment, use another working directory or --out. To extend this one, also"
+                        + " give the host of one of its members");
     }
 
     private Action onExisting() {

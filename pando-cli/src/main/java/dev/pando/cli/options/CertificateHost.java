@@ -93,8 +93,12 @@ public record CertificateHost(String name, boolean isIpAddress) {
                 : List.of(this, new CertificateHost("*" + name.substring(dot), false));
     }
 
+    public boolean isWildcard() {
+        return name.startsWith(WILDCARD);
+    }
+
     /** Returns whether this is a wildcard such as {@code *.pando}, which the JDK accepts but OpenSSL ignores. */
     public boolean isShortWildcard() {
-        return name.startsWith(WILDCARD) && name.indexOf('.', WILDCARD.length()) < 0;
+        return isWildcard() && name.indexOf('.', WILDCARD.length()) < 0;
     }
 }
