@@ -2,7 +2,11 @@ package dev.pando.rocksdb;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
 /** Loads RocksDB's native library, and explains a failure. Thread-safe. */
@@ -17,10 +21,34 @@ final class NativeLibrary {
 
     private static @Nullable Throwable tryLoad() {
         try {
+            if (System.getenv(VARIABLE) == null) {
+                loadFromTemporaryCopy();
+            }
             RocksDB.loadLibrary();
             return null;
-        } catch (LinkageError | RuntimeException e) {
+        } catch (IOException | LinkageError | RuntimeException e) {
             return e;
+        }
+    }
+
+    /** RocksDB deletes its copy of the library only at a graceful exit, so each killed process would leave one. */
+    private static void loadFromTemporaryCopy() throws IOException {
+        Path directory = Files.createTempDirectory("pando-rocksdb-");
+        try {
+            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+        } finally {
+            delete(directory);
+        }
+    }
+
+    private static void delete(Path directory) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+            Files.delete(directory);
+        } catch (IOException e) {
+            // Windows cannot delete a library that is loaded, which is no reason to fail.
         }
     }
 
