@@ -55,7 +55,7 @@ public interface CompactionPolicy {
         return situation -> isDue(situation) || situation.age().compareTo(age) >= 0;
     }
 
-    /** Returns a policy that never compacts, so the log grows without bound. */
+    /** Returns a policy that takes no snapshot, not even at a close, so the log grows without bound. */
     static CompactionPolicy never() {
         return new SizePolicy(Long.MAX_VALUE);
     }

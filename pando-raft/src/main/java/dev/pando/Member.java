@@ -554,8 +554,10 @@ public interface Member extends AutoCloseable {
      * instead. The read fails with {@link ClosedException} and is cancelled, and the commands get another 5 s. A client
      * retries such a read on another member.
      *
-     * <p>A snapshot that is being written or restored is abandoned: the state machine's next call on its stream throws
-     * {@link ClosedException}. No data is lost, because the log and the previous snapshot remain.
+     * <p>If a restart would replay commands through your state machines or handlers, the member then takes a snapshot,
+     * unless its policy is {@link CompactionPolicy#never}. It waits up to 5 s for that. A snapshot that is still being
+     * written or restored is abandoned: the state machine's next call on its stream throws {@link ClosedException}. No
+     * data is lost, because the log and the previous snapshot remain.
      *
      * <p>A call into a state machine that delays the shutdown is logged and interrupted after about 1 s, or 5 s if it
      * is the state machine's own {@code close}. If the call was applying a command, the result is discarded, and the

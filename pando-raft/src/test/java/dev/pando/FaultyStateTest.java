@@ -86,6 +86,10 @@ final class FaultyStateTest {
         return withoutStateMachine(name).machine(SUM, () -> new Sum(initial));
     }
 
+    private static RaftOptions withoutClosingSnapshot(RaftOptions options) {
+        return options.compaction(CompactionPolicy.never());
+    }
+
     /** Halts the state machine with the command -1, and returns that command's index. */
     private static long poison(Member member) {
         assertThatThrownBy(() -> member.machine(SUM).submit(-1L)).isInstanceOf(MachineHaltedException.class);
@@ -129,7 +133,7 @@ final class FaultyStateTest {
     void snapshotThatLacksTheStateMachineDoesNotResetItForAResumedMember() {
         MachineType<Long, Long> other = new MachineType<>("other", Codec.longs(), Codec.longs());
         RaftOptions options = withSharedInstance("a").machine(other, () -> new Sum(0));
-        try (Member member = options.start(ANY_PORT)) {
+        try (Member member = withoutClosingSnapshot(options).start(ANY_PORT)) {
             member.machine(other).submit(1L);
             member.compactAsync().join();
             member.machine(SUM).submit(100L);
@@ -232,7 +236,7 @@ final class FaultyStateTest {
                 return number;
             }
         });
-        try (Member member = tolerant.start(ANY_PORT)) {
+        try (Member member = withoutClosingSnapshot(tolerant).start(ANY_PORT)) {
             member.machine(SUM).submit(-1L);
         }
         for (int restarts = 0; restarts < 2; restarts++) {

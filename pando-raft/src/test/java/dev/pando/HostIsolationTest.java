@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class HostIsolationTest {
     private static final String SEGMENT = "groups/0000000000000000/log/0000000000000001.log";
-    private static final RaftOptions WORDS = Raft.options().machine(WordCount.TYPE, WordCount::new);
+
+    /** A snapshot at the close would let a replica repair its log alone. */
+    private static final RaftOptions WORDS =
+            Raft.options().machine(WordCount.TYPE, WordCount::new).compaction(CompactionPolicy.never());
 
     @TempDir
     private Path root;

@@ -77,6 +77,7 @@ final class SharedInstanceTest {
         return Raft.options()
                 .dataDir(dir.resolve(name))
                 .segmentBytes(64 << 10)
+                .compaction(CompactionPolicy.never()) // so that a restart replays the log
                 .electionTimeout(RealClock.ELECTION_TIMEOUT)
                 .machine(TYPE, () -> instance);
     }

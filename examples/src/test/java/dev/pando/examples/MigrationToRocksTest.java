@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.CompactionPolicy;
 import dev.pando.MachineContext;
 import dev.pando.Member;
 import dev.pando.QueryType;
@@ -66,13 +67,12 @@ final class MigrationToRocksTest {
     @ValueSource(booleans = {false, true})
     void clusterMigratesOneMemberAtATime(boolean hasSnapshot) {
         AtomicInteger imports = new AtomicInteger();
-        RaftOptions options = Raft.options().segmentBytes(64 << 10);
+        RaftOptions usual = Raft.options().segmentBytes(64 << 10);
+        RaftOptions options = hasSnapshot ? usual : usual.compaction(CompactionPolicy.never());
         RaftOptions migrated = options.machineInDirectory(Seats.TYPE, context -> new RocksSeats(context, imports));
         try (TestCluster cluster = TestCluster.start(options.machine(Seats.TYPE, Seats::new))) {
             cluster.awaitLeader().machine(Seats.TYPE).submit("12A ann");
-            if (hasSnapshot) {
-                compactAll(cluster);
-            }
+            cluster.members().forEach(member -> member.machine(Seats.TYPE).read("12A"));
             for (int i = 0; i < 3; i++) {
                 cluster.stop(cluster.member(i));
                 Member restarted = cluster.restart(cluster.member(i), migrated);

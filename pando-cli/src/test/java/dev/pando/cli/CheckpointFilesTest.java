@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.CompactionPolicy;
 import dev.pando.FileStateMachine;
 import dev.pando.Host;
 import dev.pando.MachineType;
@@ -46,8 +47,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class CheckpointFilesTest {
     private static final MachineType<String, String> TYPE =
             new MachineType<>("notes", Codec.strings(), Codec.strings());
-    private static final RaftOptions OPTIONS =
-            Raft.options().segmentBytes(64 << 10).machineInDirectory(TYPE, context -> new Notes(context.directory()));
+    private static final RaftOptions OPTIONS = Raft.options()
+            .segmentBytes(64 << 10)
+            .compaction(CompactionPolicy.never())
+            .machineInDirectory(TYPE, context -> new Notes(context.directory()));
     private static final String ANY_PORT = "127.0.0.1:0";
 
     private final Cli cli = new Cli(PandoFacade.PANDO);

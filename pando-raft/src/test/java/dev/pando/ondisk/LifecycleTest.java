@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.CompactionPolicy;
 import dev.pando.MachineContext;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
@@ -178,7 +179,7 @@ final class LifecycleTest extends OnDiskFixture {
         add(restarted, 1);
         restarted.close();
 
-        assertThat(calls).containsExactly("open", "blocking snapshot");
+        assertThat(calls).containsExactly("open", "blocking snapshot", "blocking snapshot");
     }
 
     @Test
@@ -311,13 +312,14 @@ final class LifecycleTest extends OnDiskFixture {
 
     @Test
     void commandKeepsItsTermWhenItIsReplayed() {
-        Member member = start(options("a", context -> new FileCounter(context) {
+        RaftOptions options = options("a", context -> new FileCounter(context) {
             @Override
             public Long apply(CommandContext command, String text) {
                 calls.add("term " + command.term());
                 return 0L;
             }
-        }));
+        });
+        Member member = start(options.compaction(CompactionPolicy.never()));
         add(member, 1);
         String first = "term " + member.term().number();
         Member restarted = restart(member);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.CompactionPolicy;
 import dev.pando.MachineContext;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
@@ -259,7 +260,8 @@ final class RocksClusterTest {
 
     @Test
     void factoryThatImportsBeneathAppliedCommandsHalts() {
-        try (Member first = options("first").start(LISTEN)) {
+        try (Member first =
+                options("first").compaction(CompactionPolicy.never()).start(LISTEN)) {
             first.machine(TYPE).submit(1L);
         }
 

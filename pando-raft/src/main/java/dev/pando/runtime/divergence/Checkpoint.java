@@ -31,6 +31,11 @@ record Checkpoint(long index, long result, long sum, long[] fields, int rank) {
         return earlier.sum == sumBefore();
     }
 
+    /** Returns these sums as those of a snapshot, which may end after this command. */
+    Checkpoint asOriginAt(long snapshotIndex) {
+        return new Checkpoint(snapshotIndex, 0, sum, fields, 0);
+    }
+
     int heapBytes() {
         return FIXED_BYTES + Long.BYTES * fields.length;
     }

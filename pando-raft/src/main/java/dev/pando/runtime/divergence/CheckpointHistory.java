@@ -54,6 +54,10 @@ final class CheckpointHistory {
         return size;
     }
 
+    List<Checkpoint> all() {
+        return List.of(Arrays.copyOf(checkpoints, size));
+    }
+
     Checkpoint first() {
         return size == 0 ? Checkpoint.ORIGIN : checkpoints[0];
     }

@@ -16,6 +16,7 @@ import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.status.Dispute;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,9 @@ public final class DivergenceDetector {
     /** The time until which this member waits for that confirmation. */
     private long confirmByNanos;
 
+    /** Whether that time has yet to pass for the first time. Only until then do other members' records count. */
+    private boolean isStarting = true;
+
     /** The applied index at the start of the last round, if that left nothing to send or report; otherwise -1. */
     private long settledIndex = -1;
     /** The applied index at which the checksums were last trimmed. */
@@ -87,6 +91,9 @@ public final class DivergenceDetector {
     // Used on the state machine loop.
     private final Map<String, MachineComparison> machines = new TreeMap<>();
 
+    /** By the name of each state machine that has a recorder, even if it is halted. */
+    private final Map<String, EarlierRuns> earlierRuns = new TreeMap<>();
+
     /** Counts up from the process's random id, so that no two instances on a member share an id. */
     private long lastInstance;
 
@@ -97,6 +104,12 @@ public final class DivergenceDetector {
 
         /** Halts an instance whose results are wrong. May be called again in each round. */
         void diverged(ResultChecksums instance, String finding);
+
+        /** Returns the recorders of the state machines that run the application's code. */
+        Collection<ResultRecorder> recorders();
+
+        /** Replaces the state of an instance that has applied old commands with other results than they had. */
+        void changedResults(ResultChecksums instance, String finding);
 
         /** Returns the index of each halt that a divergence has caused, by state machine id. Called by any thread. */
         Map<Integer, Long> divergences();
@@ -111,7 +124,10 @@ public final class DivergenceDetector {
             List<MemberId> reconnected,
             List<MemberId> ready,
             Map<MemberId, Long> replacedIndexes,
+            boolean isAlarmRaised,
+            boolean isStarting,
             boolean isOverdue) {
+
         Configuration configuration() {
             return electorate.configuration();
         }
@@ -238,6 +254,9 @@ public final class DivergenceDetector {
     public void tick(long appliedIndex) {
         long now = node.loop().nanoTime();
         boolean mayCompare = catchUp.hasCaughtUpOnce();
+        if (mayCompare && now - confirmByNanos >= 0) {
+            isStarting = false;
+        }
         if (!mayCompare || !node.core().canCommit()) {
             restartConfirmation();
         }
@@ -261,6 +280,8 @@ public final class DivergenceDetector {
                 List.copyOf(reconnected),
                 readyMembers(),
                 partners.stream().collect(Collectors.toMap(member -> member, alarm::replacedIndexOf)),
+                alarm.isRaised(),
+                isStarting,
                 !isConfirmed && now - confirmByNanos >= 0);
         received.clear();
         reconnected.clear();
@@ -353,7 +374,8 @@ public final class DivergenceDetector {
             machine.retain(input.configuration());
             input.reconnected().forEach(machine::resendTo);
         }
-        List<Addressed> toSend = takeUnsent(input.ready()); // before a halt, so that the others report it too
+        List<Addressed> toSend = exchangeEarlierRuns(input); // first, because the others may confirm their receiver
+        toSend.addAll(takeUnsent(input.ready())); // before a halt, so that the others report it too
         List<Dispute> disputes = new ArrayList<>();
         List<Divergence> divergences = new ArrayList<>();
         long partlyCompared = 0;
@@ -375,15 +397,54 @@ public final class DivergenceDetector {
                 toSend, divergences, disputes, partlyCompared, hasUnreported, areAllConfirmed, input.isOverdue());
     }
 
+    /** Takes in the other members' records, and returns this member's to send. During an alarm, any may be wrong. */
+    private List<Addressed> exchangeEarlierRuns(RoundInput input) {
+        for (ResultRecorder recorder : instances.recorders()) {
+            earlierRuns.computeIfAbsent(recorder.machine(), name -> new EarlierRuns(recorder));
+        }
+        for (Addressed next : input.received()) {
+            String machine = EarlierRuns.machineOf(next.packet());
+            EarlierRuns runs = machine == null ? null : earlierRuns.get(machine);
+            if (runs != null) {
+                runs.receive(next.member(), next.packet());
+            }
+        }
+        List<Addressed> toSend = new ArrayList<>();
+        long replacedIndex = input.replacedIndexes().getOrDefault(node.self(), 0L);
+        for (EarlierRuns runs : earlierRuns.values()) {
+            if (!input.isStarting() || input.isAlarmRaised()) {
+                runs.forgetReceived();
+            }
+            input.reconnected().forEach(runs::resendTo);
+            for (MemberId member : input.isAlarmRaised() ? List.<MemberId>of() : input.ready()) {
+                runs.takeUnsent(member, replacedIndex).forEach(packet -> toSend.add(new Addressed(member, packet)));
+            }
+        }
+        return toSend;
+    }
+
     /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */
     private boolean judge(MachineComparison machine, RoundInput input) {
-        boolean hasSupport = machine.isConfirmed(input.electorate());
+        EarlierRuns runs = earlierRuns.get(machine.own().machine());
+        List<MemberId> agreedEarlier = runs == null ? List.of() : runs.compare(machine.own(), machine.initialIndex());
+        boolean hasSupport = machine.isConfirmed(input.electorate(), agreedEarlier);
         boolean isVoter = input.configuration().isVoter(node.self());
         Mismatch wrong = machine.outvoted(input.electorate(), input.isOverdue() && !hasSupport && !isVoter);
         if (wrong != null) {
             instances.diverged(machine.own(), Divergence.describeOwn(wrong));
         }
+        if (runs != null && !machine.isContradicted()) { // a difference from a running member raises the alarm instead
+            replaceIfChanged(machine.own(), runs);
+        }
         return hasSupport;
+    }
+
+    private void replaceIfChanged(ResultChecksums instance, EarlierRuns runs) {
+        String finding = runs.contradiction();
+        if (finding != null) {
+            runs.revert();
+            instances.changedResults(instance, finding);
+        }
     }
 
     private void trackInstances(Configuration configuration) {

@@ -152,6 +152,15 @@ final class MachineComparison {
         return peers.values().stream().anyMatch(PeerComparison::isPartlyCompared);
     }
 
+    /** Returns whether the results of a running member differ from this member's. */
+    boolean isContradicted() {
+        return peers.values().stream().anyMatch(PeerComparison::isContradicting);
+    }
+
+    long initialIndex() {
+        return initialIndex;
+    }
+
     ResultChecksums own() {
         return own;
     }
@@ -160,13 +169,16 @@ final class MachineComparison {
      * Returns whether a voter has the same results for the commands from before the comparison began. A voter that has
      * started from a later snapshot, or has another encoding, compares only a part, so all others must then agree too.
      * The same holds for a voter that may be wrong itself.
+     *
+     * @param agreedEarlier the members that had the same results before their restart
      */
-    boolean isConfirmed(Electorate electorate) {
+    boolean isConfirmed(Electorate electorate, List<MemberId> agreedEarlier) {
         boolean doAllAgree = true;
         for (Server voter : electorate.configuration().voters()) {
             PeerComparison peer = peers.get(voter.id());
             if (peer == null || !peer.agreesUpTo(initialIndex)) {
-                doAllAgree &= voter.isWitness() || voter.id().equals(electorate.self());
+                boolean hasAgreed = agreedEarlier.contains(voter.id()) && (peer == null || !peer.isContradicting());
+                doAllAgree &= voter.isWitness() || voter.id().equals(electorate.self()) || hasAgreed;
             } else if (electorate.mayConfirm(voter.id())
                     && !peer.isPartlyCompared()
                     && peer.hasStartedBy(own.history().first().index())) {

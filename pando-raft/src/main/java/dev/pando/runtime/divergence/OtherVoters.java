@@ -86,8 +86,12 @@ public final class OtherVoters {
     private Map<MemberId, MemberState> listedHere() {
         Map<MemberId, MemberState> listed = new HashMap<>();
         for (Status.MemberStatus member : ownListing) {
-            if (poller.of(member.id()) != null || MemberState.UNREACHABLE.matches(member.state())) {
-                listed.put(member.id(), MemberState.of(member.state()));
+            PeerReport report = poller.of(member.id());
+            MemberState state = MemberState.of(member.state());
+            if (state == MemberState.OK && report != null && report.get(PeerReport.REPLAYING)) {
+                listed.put(member.id(), MemberState.REPLAYING); // the report is newer than the listing
+            } else if (report != null || state == MemberState.UNREACHABLE) {
+                listed.put(member.id(), state);
             }
         }
         return listed;

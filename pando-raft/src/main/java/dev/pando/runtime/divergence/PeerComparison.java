@@ -77,6 +77,15 @@ final class PeerComparison {
         this.peerInstance = peerInstance;
     }
 
+    /** Returns a comparison for an instance that starts from a snapshot, at which the peer had these sums. */
+    static PeerComparison startingAt(Checkpoint origin) {
+        PeerComparison comparison = new PeerComparison(0);
+        comparison.receivedIndex = origin.index();
+        comparison.comparedIndex = origin.index();
+        comparison.theirLast = origin;
+        return comparison;
+    }
+
     long peerInstance() {
         return peerInstance;
     }

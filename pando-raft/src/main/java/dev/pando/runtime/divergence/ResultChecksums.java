@@ -18,7 +18,7 @@ public final class ResultChecksums {
     public static final int RECENT_BYTES = 64 << 10;
 
     /** Replaces {@link #RECENT_BYTES} if the group is idle, or the process has many groups. */
-    private static final int FEW_BYTES = 4 << 10;
+    static final int FEW_BYTES = 4 << 10;
 
     /** Thinning visits every checkpoint, so it waits for at least this many new ones. */
     private static final int MIN_ADDED = 32;

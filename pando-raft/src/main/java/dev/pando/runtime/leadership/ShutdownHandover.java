@@ -11,9 +11,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops a closing member. A leader first transfers leadership (§3.10), so that the other members need not wait for an
- * election timeout. It waits at most one election timeout, and not at all if no voter can take over. Runs on the node's
- * event loop.
+ * Transfers the leadership of a closing member (§3.10), so that the other members need not wait for an election
+ * timeout. All its transfers together take at most one election timeout, and no time if no voter can take over. Runs on
+ * the node's event loop.
  */
 public final class ShutdownHandover {
     private final NodeContext node;
@@ -22,6 +22,9 @@ public final class ShutdownHandover {
     private final ClusterHealth health;
     private int ticksLeft;
     private boolean isTransferring;
+
+    /** What follows the transfer; null unless one has begun and not finished. */
+    private @Nullable Runnable next;
 
     public ShutdownHandover(
             NodeContext node, LeaderRequests leaderRequests, PeerConnections peers, ClusterHealth health) {
@@ -32,28 +35,42 @@ public final class ShutdownHandover {
         this.ticksLeft = node.config().electionTicks();
     }
 
-    /** Stops the node, either immediately or after the transfer. */
-    public void begin() {
+    /** Runs a task, either immediately or after the transfer. It replaces the task of a transfer in flight. */
+    public void begin(Runnable then) {
+        next = then;
         proceed();
     }
 
     public void tick() {
-        if (--ticksLeft > 0) {
+        if (next == null) {
+            return;
+        }
+        ticksLeft--;
+        if (ticksLeft > 0) {
             proceed();
         } else {
-            node.stop(null);
+            finish();
         }
     }
 
     private void proceed() {
         MemberId successor = isTransferring ? node.core().transferTarget() : successor();
         boolean isLost = successor != null && !peers.isOpen(successor);
-        if (isLost || (successor == null && !isTransferring)) {
-            node.stop(null);
+        if (isLost || ticksLeft <= 0 || (successor == null && !isTransferring)) {
+            finish();
         } else if (!isTransferring) {
             isTransferring = true;
             Packet.Transfer request = new Packet.Transfer(node.nextRequestId(), successor, false);
-            leaderRequests.handle(request, response -> node.stop(null)); // stop whether or not it succeeded
+            leaderRequests.handle(request, response -> finish()); // whether or not it succeeded
+        }
+    }
+
+    private void finish() {
+        Runnable then = next;
+        next = null;
+        isTransferring = false;
+        if (then != null) {
+            then.run();
         }
     }
 

@@ -100,7 +100,14 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
         this.attributeReads = new LeaderAttributeReads(node, components.requests);
         this.taskThreads = resources.environment().taskThreads();
         this.closer = new MemberCloser(
-                node, components.lifecycle, components.machines, resources, this.closed, waiters, tasks);
+                node,
+                components.lifecycle,
+                components.machines,
+                components.closingSnapshot,
+                resources,
+                this.closed,
+                waiters,
+                tasks);
         this.halts = new HaltCalls(node, components.skips, loops, closer);
         this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {

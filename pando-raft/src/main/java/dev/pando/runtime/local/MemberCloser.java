@@ -1,7 +1,5 @@
 package dev.pando.runtime.local;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import dev.pando.InterruptedOperationException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -16,6 +14,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.node.CallWindDown;
+import dev.pando.runtime.node.ClosingSnapshot;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,11 +35,10 @@ final class MemberCloser {
      */
     private static final long MIN_STOP_TIMEOUT_MS = 20_000;
 
-    private static final long LAST_CHECKPOINT_TIMEOUT_NANOS = 5_000_000_000L;
-
     private final NodeContext node;
     private final MembershipLifecycle lifecycle;
     private final @Nullable StateMachineRunner machines;
+    private final ClosingSnapshot lastSnapshot;
     private final MemberLoops loops;
     /** Completes when the member has stopped; exceptionally if a failure stopped it. */
     private final CompletableFuture<Void> closed;
@@ -53,6 +51,7 @@ final class MemberCloser {
             NodeContext node,
             MembershipLifecycle lifecycle,
             @Nullable StateMachineRunner machines,
+            ClosingSnapshot lastSnapshot,
             NodeResources resources,
             CompletableFuture<Void> closed,
             PendingCalls waiters,
@@ -60,6 +59,7 @@ final class MemberCloser {
         this.node = node;
         this.lifecycle = lifecycle;
         this.machines = machines;
+        this.lastSnapshot = lastSnapshot;
         this.loops = resources.loops();
         this.closed = closed;
         this.waiters = waiters;
@@ -154,7 +154,7 @@ final class MemberCloser {
         if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
             tryToLeave(leaveTimeoutMs());
         }
-        checkpointAndStop();
+        snapshotAndStop();
         awaitStop();
         loops.notifier.awaitLastNotifications();
     }
@@ -179,12 +179,13 @@ final class MemberCloser {
     void closeAsync(boolean isEphemeral) {
         watch.start();
         boolean leaves = node.config().options().leavesOnClose() || isEphemeral;
-        finishCalls().thenRun(leaves ? this::leaveAndStop : this::checkpointAndStop);
+        Runnable stop = isEphemeral ? () -> node.loop().execute(lifecycle::stopGracefully) : this::snapshotAndStop;
+        finishCalls().thenRun(leaves ? () -> leaveAnd(stop) : stop);
     }
 
-    private void leaveAndStop() {
-        node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), lifecycle::stopGracefully);
-        leaveAsync().whenComplete((left, failure) -> node.loop().execute(lifecycle::stopGracefully));
+    private void leaveAnd(Runnable stop) {
+        node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), stop);
+        leaveAsync().whenComplete((left, failure) -> stop.run());
     }
 
     private long leaveTimeoutMs() {
@@ -213,24 +214,8 @@ final class MemberCloser {
         }
     }
 
-    private void checkpointAndStop() {
-        CompletableFuture<?> checkpoint = takeLastCheckpoint();
-        cancelAfter(checkpoint, LAST_CHECKPOINT_TIMEOUT_NANOS);
-        checkpoint.whenComplete((result, failure) -> node.loop().execute(lifecycle::stopGracefully));
-    }
-
-    /** Saves the state machines' state, if that costs less than replaying the log at the next start. */
-    private CompletableFuture<?> takeLastCheckpoint() {
-        if (machines == null || isStuck()) {
-            return completedFuture(true);
-        }
-        return machines.snapshots().takeLastCheckpoint();
-    }
-
-    private void cancelAfter(CompletableFuture<?> step, long timeoutNanos) {
-        if (!step.isDone()) {
-            node.loop().schedule(timeoutNanos, () -> step.cancel(false));
-        }
+    private void snapshotAndStop() {
+        node.loop().execute(() -> lastSnapshot.take().thenRun(lifecycle::stopGracefully));
     }
 
     /** Throws if the calling thread is one that the shutdown needs, because waiting on it would deadlock. */

@@ -350,10 +350,18 @@ public final class MembershipLifecycle {
 
     /** Stops the member after {@link #beginClosing}, transferring leadership first if possible. */
     public void stopGracefully() {
-        if (!node.isStopped() && handover == null) {
-            handover = new ShutdownHandover(node, leaderRequests, peers, health);
-            handover.begin();
+        transferLeadership(() -> node.stop(null));
+    }
+
+    /** Transfers the leadership of a closing member if possible, and then runs a task, unless the member has stopped. */
+    public void transferLeadership(Runnable then) {
+        if (node.isStopped()) {
+            return;
         }
+        if (handover == null) {
+            handover = new ShutdownHandover(node, leaderRequests, peers, health);
+        }
+        handover.begin(then);
     }
 
     public boolean isClosing() {

@@ -124,6 +124,7 @@ public final class NodeComponents {
     final @Nullable RestartCleanup restartCleanup;
     final SessionCleanup sessionCleanup;
     final CallWindDown windDown;
+    public final ClosingSnapshot closingSnapshot;
     final @Nullable DivergenceDetector divergence;
     final IncarnationRegistry incarnations = new IncarnationRegistry();
     final AsyncLogWriter writer;
@@ -268,6 +269,7 @@ public final class NodeComponents {
                         node, resources, peers, monitor, machines, alarm, otherVoters, this::hasCaughtUpOnce);
         readiness =
                 new ReadinessCheck(node, lifecycle, health, writer, peers, poller, otherVoters, machines, divergence);
+        closingSnapshot = new ClosingSnapshot(node, machines, lifecycle, requests, alarm, this::isReplaying);
         stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
         alarmRequests = new AlarmRequests(
                 node, peers, poller, health, requests, alarm, conflictAlarm, machines, () -> pushReport(node));

@@ -82,6 +82,11 @@ public final class LogCompactor {
             return false;
         }
 
+        /** Returns whether the entries that the snapshot covers stay in the log until a later compaction. */
+        default boolean keepsLog() {
+            return false;
+        }
+
         /** Deletes the content written so far. Called on the snapshot loop instead of {@link #take}. */
         default void abandon() throws IOException {}
     }
@@ -313,7 +318,8 @@ public final class LogCompactor {
 
     private void take(Request request) {
         try {
-            if (request.task().take(store.snapshots())) {
+            boolean isCurrent = request.task().take(store.snapshots());
+            if (isCurrent && !request.task().keepsLog()) {
                 node.loop().execute(() -> compact(request.done()));
             } else {
                 complete(request.done(), null);

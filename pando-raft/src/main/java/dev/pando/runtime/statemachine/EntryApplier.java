@@ -7,6 +7,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.PayloadView;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.runtime.divergence.ChangedResultException;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.statemachine.halt.Halt;
@@ -242,7 +243,7 @@ public final class EntryApplier {
             throw new IllegalStateException("The instance is shared, and its snapshot is no longer empty.");
         }
         if (first.session() != 0) { // also in a replay: a codec that throws halts every member
-            report(first, offset, outcome, machine.recordOutcome(index, outcome), isReplay);
+            report(first, offset, outcome, machine.recordOutcome(index, first.term(), outcome), isReplay);
         }
     }
 
@@ -289,6 +290,9 @@ public final class EntryApplier {
         halts.add(halt);
         if (halt.reason() == Halt.Reason.MISMATCH) {
             machines.drop(id); // a replay up to the entry would only delay the repair
+        } else if (cause instanceof ChangedResultException) {
+            machines.drop(id);
+            machines.withholdResults(halt);
         } else {
             machines.discard(id);
         }

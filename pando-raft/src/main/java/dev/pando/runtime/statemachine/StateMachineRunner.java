@@ -23,6 +23,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.divergence.ResultChecksums;
+import dev.pando.runtime.divergence.ResultRecorder;
 import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.metrics.NodeMonitor;
@@ -469,6 +470,16 @@ public final class StateMachineRunner
         divergences.halt(instance, finding);
     }
 
+    @Override
+    public Collection<ResultRecorder> recorders() {
+        return machines.recorders();
+    }
+
+    @Override
+    public void changedResults(ResultChecksums instance, String finding) {
+        divergences.replaceChanged(instance, finding);
+    }
+
     /** Replaces the state by the leader's, and then passes on the last discarded index, on the state machine loop. */
     public void replaceState(long minIndex, LongConsumer then) {
         divergences.replace(minIndex, then);
@@ -509,6 +520,12 @@ public final class StateMachineRunner
     /** Called by any thread. */
     public HaltController halts() {
         return halts;
+    }
+
+    /** Takes the last snapshot of a closing member. No command follows it, because that would have to be replayed. */
+    public CompletableFuture<Void> stopApplyingAndSnapshot() {
+        loop.execute(this::closeFeed);
+        return snapshots.takeLast();
     }
 
     /** Fails all pending reads and commands because the member is stopping. Called by any thread. */

@@ -7,6 +7,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.world.ResultsFiles;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -39,6 +40,9 @@ public final class Deployment implements Site.Application {
     final AlarmChecks alarms;
     final boolean isAboutRollouts;
 
+    /** Whether each start finds no recorded results, so that only other members can contradict a replay. */
+    private final boolean losesResults;
+
     /** The release that mishandles every deposit, or {@link #NEVER}. */
     private int faultyRelease = NEVER;
 
@@ -66,6 +70,7 @@ public final class Deployment implements Site.Application {
                 traits.add(trait);
             }
         }
+        losesResults = site.world.newRandom("recorded results").nextBoolean();
         isAboutRollouts = random.happens(ROLLOUTS_PER_MILLE) || hasWitnesses;
         if (isAboutRollouts) {
             Trait.TRIGGERED.forEach(traits::remove);
@@ -112,6 +117,9 @@ public final class Deployment implements Site.Application {
                     node,
                     "runs an application with " + traits
                             + (faultyRelease == NEVER ? "" : ", faulty in release " + faultyRelease));
+        }
+        if (losesResults) {
+            ResultsFiles.delete(node.machine);
         }
         AppProcess process = new AppProcess(this, node, installed.getOrDefault(node, 0));
         processes.put(node, process);

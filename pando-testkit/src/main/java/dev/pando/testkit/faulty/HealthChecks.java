@@ -54,6 +54,11 @@ public final class HealthChecks {
                 .toList();
     }
 
+    /** Returns whether a state machine has halted because its results differ from recorded ones. */
+    static boolean isChangedResult(MachineStatus halt) {
+        return halt.trouble().matches(".*has changed (the|a) result of entr.*");
+    }
+
     static List<MachineStatus> machines(LocalMember member) {
         return member.briefStatus().machines().map(MachinesStatus::details).orElse(List.of());
     }
@@ -122,7 +127,8 @@ public final class HealthChecks {
                     case RESTART -> process.hasCauseToHalt(halt.name()) || process.isOutdated();
                     default -> process.hasCauseToHalt(halt.name());
                 };
-        if (!hasCause) {
+        boolean hasChangedResult = isChangedResult(halt) && deployment.divergence.hasBegun();
+        if (!hasCause && !hasChangedResult) {
             fail(node, "has halted: " + halt.trouble());
         }
         if (remedy == Remedy.REPLACE_STATE) {

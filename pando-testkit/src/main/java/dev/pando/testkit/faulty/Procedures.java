@@ -6,6 +6,7 @@ import dev.pando.testkit.recovery.Commands;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.world.ResultsFiles;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.time.Duration;
@@ -54,6 +55,14 @@ final class Procedures {
     void deploy(Node node, int release) {
         deployment.install(node, release);
         restart(node);
+    }
+
+    /** Restarts a member without its recorded results. */
+    void acceptChangedResults(Node node) {
+        site.note(node, "is restarted without its recorded results");
+        node.stop();
+        ResultsFiles.delete(node.machine);
+        node.start();
     }
 
     /** Asks the cluster to skip the command at which a state machine has halted. */

@@ -249,6 +249,10 @@ public final class WayOut {
             procedures.postponeDeadline(node, halt.haltedIndex(), Duration.ofHours(1));
         } else if (remedy == Remedy.AWAIT_SNAPSHOT && hasLostItsSource(node)) {
             procedures.restart(node); // gives up the replacement
+        } else if (HealthChecks.isChangedResult(halt)
+                && !awaitsSnapshot
+                && !unfixedNodes().contains(node)) {
+            procedures.acceptChangedResults(node); // the recorded results were the wrong ones
         } else if (!awaitsSnapshot && remedy != Remedy.REPLACE_STATE) {
             procedures.deploy(node, soundRelease);
         }

@@ -9,11 +9,12 @@ final class NothingIsDurableAfterAFailure extends Invariant {
     @Override
     public void onPersisted(MemberHistory member, Ready.Persist persist) {
         Path failed = member.failed();
-        // Snapshots and the record of applied commands are separate files, whose failures another event loop handles.
+        // Snapshots and the records of applied commands are separate files, whose failures another event loop handles.
         // A segment that is being preallocated holds no data yet, so its failure only surfaces at the next write.
         boolean isOfLog = failed != null
                 && failed.toString().contains("/groups/")
                 && !failed.toString().contains("/snapshots")
+                && !failed.toString().contains("/results-")
                 && !mayBeOfAppliedFile(member, failed)
                 && !failed.toString().endsWith(".new");
         check(!isOfLog, "%s reports %s as durable, although I/O on %s has failed", member, persist, failed);

@@ -9,6 +9,7 @@ import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.Readiness;
 import dev.pando.StateMachine;
+import dev.pando.testkit.world.ResultsFiles;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
@@ -46,6 +47,7 @@ final class HostRolloutTest {
 
     private void deploy(SimulatedHost host, boolean isFaulty) {
         host.kill();
+        ResultsFiles.delete(host.machine()); // leaves the comparison to the other replicas
         host.tuneGroups(options -> options.machine(TYPE, () -> new Echo(isFaulty)));
         assertThat(host.start()).isNull();
     }

@@ -32,7 +32,7 @@ final class DisputedAlarmTest {
 
     DisputedAlarmTest() {
         cluster.await(submit(first, A, "1"));
-        cluster.restart(second, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.DIVERGES);
         cluster.runFor(10_000);
     }
 
@@ -87,9 +87,9 @@ final class DisputedAlarmTest {
 
     @Test
     void noVersionActivatesUntilTheAlarmIsDismissed() {
-        cluster.restart(second, Build.USUAL::atVersionOne);
+        cluster.restartWithoutResults(second, Build.USUAL::atVersionOne);
         cluster.runFor(3_000);
-        cluster.restart(first, Build.USUAL::atVersionOne);
+        cluster.restartWithoutResults(first, Build.USUAL::atVersionOne);
         cluster.runFor(10_000);
         assertThat(activeVersion()).isZero();
 
@@ -101,9 +101,9 @@ final class DisputedAlarmTest {
 
     @Test
     void noVersionActivatesIfTheRolloutDoesNotWaitForTheComparison() {
-        cluster.restart(second, Build.USUAL);
+        cluster.restartWithoutResults(second, Build.USUAL);
         cluster.await(member(first).replaceStateAsync(id(second)));
-        cluster.restart(first, Build.USUAL::atVersionOne);
+        cluster.restartWithoutResults(first, Build.USUAL::atVersionOne);
         cluster.runFor(5_000);
         cluster.await(member(first).transferLeadershipAsync(id(first)));
         cluster.runFor(30_000); // the witness asks for a snapshot, which must not cover the next command
@@ -111,7 +111,7 @@ final class DisputedAlarmTest {
         cluster.runFor(3_000);
 
         first.spendInStateMachine(1_500_000_000L); // delays the comparison
-        cluster.restart(second, Build.DIVERGES::atVersionOne);
+        cluster.restartWithoutResults(second, Build.DIVERGES::atVersionOne);
         cluster.runFor(10_000);
 
         assertDisputed();
@@ -122,7 +122,7 @@ final class DisputedAlarmTest {
     @ValueSource(booleans = {false, true})
     void replacementKeepsTheOtherMembersState(boolean wrongMemberLeads) {
         pair.writeTwoSnapshotsWorth();
-        cluster.restart(second, Build.USUAL);
+        cluster.restartWithoutResults(second, Build.USUAL);
         cluster.runFor(3_000);
         cluster.await(member(first).transferLeadershipAsync(id(wrongMemberLeads ? second : first)));
         assertThat(cluster.await(read(second, A))).isEqualTo("2");
@@ -144,7 +144,7 @@ final class DisputedAlarmTest {
         assertThat(WitnessedPair.snapshotIndex(second)).isPositive();
         cluster.up(first, MemberBootstrap.Intent.RESUME);
         cluster.runFor(6_000);
-        cluster.restart(second, Build.USUAL);
+        cluster.restartWithoutResults(second, Build.USUAL);
 
         cluster.await(member(first).replaceStateAsync(id(second)));
 
@@ -193,7 +193,7 @@ final class DisputedAlarmTest {
         cluster.runUntil(() -> states(second).contains("a halted"), 1_000, "the replacement's halt");
         first.kill();
 
-        cluster.restart(second, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.DIVERGES);
 
         assertThat(cluster.await(read(second, A))).isEqualTo("2");
     }

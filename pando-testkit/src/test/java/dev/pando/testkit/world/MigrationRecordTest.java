@@ -94,7 +94,7 @@ final class MigrationRecordTest {
     }
 
     private void deploy(List<SimulatedMachine> hosts, long migration) {
-        hosts.forEach(host -> cluster.restart(host, release(1, migration)));
+        hosts.forEach(host -> cluster.restartWithoutResults(host, release(1, migration)));
     }
 
     private long submit(SimulatedMachine host) {

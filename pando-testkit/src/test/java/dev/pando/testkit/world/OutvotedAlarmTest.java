@@ -31,7 +31,7 @@ final class OutvotedAlarmTest extends BuildsScenario {
     }
 
     private void outvoteThird() {
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
     }
 
@@ -53,7 +53,7 @@ final class OutvotedAlarmTest extends BuildsScenario {
 
     @Test
     void memberWithAFaultyReleaseIsNeverReady() {
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
 
         for (int i = 0; i < 1_000; i++) {
             assertThat(member(third).readiness().isReady()).isFalse();
@@ -64,7 +64,7 @@ final class OutvotedAlarmTest extends BuildsScenario {
 
     @Test
     void memberWithACorrectReleaseIsReadyWithoutWaitingForAPeriodicComparison() {
-        cluster.restart(third, Build.CORRECTED);
+        cluster.restartWithoutResults(third, Build.CORRECTED);
 
         cluster.runUntil(() -> member(third).readiness().isReady(), 700, "readiness");
     }
@@ -76,7 +76,7 @@ final class OutvotedAlarmTest extends BuildsScenario {
         assertThat(WitnessedPair.snapshotIndex(third)).isPositive();
 
         all.forEach(SimulatedMachine::kill);
-        all.forEach(machine -> cluster.restart(machine, Build.USUAL));
+        all.forEach(machine -> cluster.restartWithoutResults(machine, Build.USUAL));
         cluster.runFor(60_000);
 
         assertThat(states(third)).containsExactly("a halted", "b running");
@@ -88,8 +88,8 @@ final class OutvotedAlarmTest extends BuildsScenario {
         outvoteThird();
         MemberId outvoted = id(third);
         third.kill();
-        cluster.restart(first, Build.USUAL);
-        cluster.restart(second, Build.USUAL);
+        cluster.restartWithoutResults(first, Build.USUAL);
+        cluster.restartWithoutResults(second, Build.USUAL);
         cluster.runFor(10_000);
 
         assertThirdIsOutvotedOn(List.of(first, second), outvoted);
@@ -99,7 +99,7 @@ final class OutvotedAlarmTest extends BuildsScenario {
     @ValueSource(ints = {0, 1, 2})
     void replacementThroughAnyMemberEndsTheHaltAndTheAlarmPermanently(int caller) {
         outvoteThird();
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
 
         cluster.await(member(all.get(caller)).replaceStateAsync(id(third)));
 
@@ -107,7 +107,7 @@ final class OutvotedAlarmTest extends BuildsScenario {
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
         cluster.runFor(1_000);
         all.forEach(SimulatedMachine::kill);
-        all.forEach(machine -> cluster.restart(machine, Build.USUAL));
+        all.forEach(machine -> cluster.restartWithoutResults(machine, Build.USUAL));
         cluster.runFor(5_000);
         assertThat(all).allSatisfy(machine -> {
             assertThat(alarms(machine)).isEmpty();
@@ -118,10 +118,10 @@ final class OutvotedAlarmTest extends BuildsScenario {
     @Test
     void memberThatMissedTheReplacementEndsItsAlarmWhenItReturns() {
         outvoteThird();
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
         second.kill();
         cluster.await(member(first).replaceStateAsync(id(third)));
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
 
         cluster.up(second, MemberBootstrap.Intent.RESUME);
         cluster.runFor(3_000);
@@ -168,10 +168,10 @@ final class OutvotedAlarmTest extends BuildsScenario {
     @Test
     void disputeAmongTheOthersIsNamedAtOnceAndCanBeDismissed() {
         outvoteThird();
-        cluster.restart(second, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.DIVERGES);
         cluster.runFor(5_000);
-        cluster.restart(second, Build.USUAL);
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(second, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
         cluster.runFor(5_000);
 
         CompletableFuture<Void> tooEarly = member(first).replaceStateAsync(id(third));

@@ -88,6 +88,7 @@ final class PartialComparisonTest {
 
     private void restart(SimulatedMachine host, int version, String template) {
         host.kill();
+        ResultsFiles.delete(host); // leaves the comparison to the other members
         install(host, version, template);
         cluster.up(host, Intent.RESUME);
         cluster.runFor(10_000);

@@ -51,14 +51,14 @@ final class RareCommandAlarmTest extends BuildsScenario {
         cluster.runFor(500);
         cluster.await(member(first).compactAsync());
         submitOrdinary(3);
-        cluster.restart(first, CORRECT);
+        cluster.restartWithoutResults(first, CORRECT);
         cluster.runFor(5_000);
         cluster.await(member(first).transferLeadershipAsync(id(first)));
 
         if (isOtherVoterSlow) {
             second.pauseFor(1_000_000_000L);
         }
-        cluster.restart(third, FAULTY);
+        cluster.restartWithoutResults(third, FAULTY);
 
         for (int i = 0; i < 1_000; i++) {
             assertThat(member(third).readiness().isReady()).isFalse();
@@ -72,8 +72,8 @@ final class RareCommandAlarmTest extends BuildsScenario {
         cluster.await(member(third).leaveAsync());
         submitOrdinary(1);
         cluster.await(member(first).compactAsync());
-        cluster.restart(first, CORRECT);
-        cluster.restart(second, FAULTY);
+        cluster.restartWithoutResults(first, CORRECT);
+        cluster.restartWithoutResults(second, FAULTY);
         cluster.runFor(5_000);
         cluster.await(member(first).transferLeadershipAsync(id(second)));
         cluster.await(submit(first, A, RARE));
@@ -93,11 +93,11 @@ final class RareCommandAlarmTest extends BuildsScenario {
         submitOrdinary(1);
         second.kill();
         cluster.await(submit(first, A, RARE));
-        cluster.restart(third, FAULTY);
+        cluster.restartWithoutResults(third, FAULTY);
         cluster.runFor(5_000);
         assertThat(member(first).status().alarms()).hasSize(1);
 
-        cluster.restart(third, release(RARE, () -> third.spendInStateMachine(100_000_000)));
+        cluster.restartWithoutResults(third, release(RARE, () -> third.spendInStateMachine(100_000_000)));
         long millis = cluster.millisUntil(member(first).replaceStateAsync(id(third)));
         cluster.runFor(10_000);
 
@@ -113,12 +113,12 @@ final class RareCommandAlarmTest extends BuildsScenario {
         cluster.await(submit(first, A, RARE));
         cluster.runFor(500);
         second.kill();
-        cluster.restart(third, FAULTY);
+        cluster.restartWithoutResults(third, FAULTY);
         cluster.runFor(5_000);
         cluster.await(member(first).replaceStateAsync(id(third)));
         cluster.runFor(5_000);
 
-        cluster.restart(second, FAULTY);
+        cluster.restartWithoutResults(second, FAULTY);
         cluster.runFor(10_000);
 
         assertThat(states(first)).containsExactly("a running");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class ReplacementDuringCatchUpTest extends BuildsScenario {
     @Test
     void outvotedMemberIsReplacedAfterItHasCaughtUp() {
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(first, A, "1"));
         cluster.runUntil(() -> status(third).haltedIndex() != 0, 5_000, "the halt");
@@ -53,7 +53,7 @@ final class ReplacementDuringCatchUpTest extends BuildsScenario {
         assertThat(member(first).status().vitals().storage().firstIndex()).isGreaterThan(lastIndex + 1);
         long requestIndex = member(first).status().commitIndex();
         third.stallSnapshotsFor(Duration.ofSeconds(3).toNanos());
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
 
         cluster.await(member(third).replaceStateAsync(id(third)));
         return requestIndex;

@@ -39,9 +39,9 @@ final class ReplacementDuringHaltTest extends BuildsScenario {
 
     @Test
     void outvotedLeaderTransfersToAHaltedVoter() {
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
 
         skipPoisonAfterElecting(third);
 
@@ -66,9 +66,9 @@ final class ReplacementDuringHaltTest extends BuildsScenario {
 
     @Test
     void replacementWithoutASourceNamesTheRestartThatEndsTheOutage() {
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
         first.stallSnapshotsFor(Duration.ofSeconds(3).toNanos());
         CompletableFuture<Void> unused = member(second).replaceStateAsync(id(second));
         cluster.runUntil(() -> !member(second).readiness().isReady(), 1_000, "the replacement");
@@ -79,7 +79,7 @@ final class ReplacementDuringHaltTest extends BuildsScenario {
         assertThat(outcome(read(second, A))).isEqualTo("failed");
         assertThat(member(second).readiness().reason()).contains("restart this member instead");
 
-        cluster.restart(second, Build.USUAL);
+        cluster.restartWithoutResults(second, Build.USUAL);
         cluster.await(member(third).replaceStateAsync(id(third)));
         cluster.runFor(3_000);
 

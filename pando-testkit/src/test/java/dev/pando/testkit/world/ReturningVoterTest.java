@@ -39,7 +39,7 @@ final class ReturningVoterTest extends BuildsScenario {
         cluster.await(submit(first, A, "1"));
         cluster.runFor(3_000);
         third.kill();
-        cluster.restart(second, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.DIVERGES);
         cluster.runFor(5_000);
     }
 
@@ -51,7 +51,7 @@ final class ReturningVoterTest extends BuildsScenario {
         cluster.await(member(first).transferLeadershipAsync(id(faultyMemberLeads ? second : first)));
 
         first.spendInStateMachine(1_500_000_000L); // so that the faulty member's checksums arrive first
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
 
         for (int i = 0; i < 1_500; i++) {
             assertThat(member(second).readiness().isReady()).isFalse();
@@ -72,7 +72,7 @@ final class ReturningVoterTest extends BuildsScenario {
     @Test
     void stalledDiskDoesNotMakeAReplayCountAsConfirmed() {
         rollOutToSecond(/* hasThirdAppliedTheCommand= */ false);
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(10_000);
 
         third.stallDiskFor(8_000_000_000L);
@@ -90,10 +90,10 @@ final class ReturningVoterTest extends BuildsScenario {
         third.kill();
         cluster.await(submit(first, A, "1"));
         cluster.failureOf(submit(first, B, Build.FATAL));
-        cluster.restart(second, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.DIVERGES);
         cluster.runFor(10_000);
 
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(15_000);
 
         assertThat(states(first)).doesNotContain("a halted");
@@ -104,7 +104,7 @@ final class ReturningVoterTest extends BuildsScenario {
         rollOutToSecond(/* hasThirdAppliedTheCommand= */ false);
 
         first.pauseFor(6_000_000_000L);
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(25_000);
 
         assertOnlyTheOriginalIsReady();
@@ -133,7 +133,7 @@ final class ReturningVoterTest extends BuildsScenario {
         MachineType<String, String> ballast = JournalMachine.type("ballast", "journal");
         Function<Build, UnaryOperator<RaftOptions>> large =
                 build -> options -> build.apply(options).machine(ballast, Ballast::new);
-        all.forEach(machine -> cluster.restart(machine, large.apply(Build.USUAL)));
+        all.forEach(machine -> cluster.restartWithoutResults(machine, large.apply(Build.USUAL)));
         cluster.runFor(5_000);
         cluster.await(submit(first, ballast, "x"));
         third.kill();
@@ -145,9 +145,9 @@ final class ReturningVoterTest extends BuildsScenario {
         cluster.await(member(first).compactAsync());
         cluster.await(member(second).compactAsync());
         cluster.await(submit(first, A, "1"));
-        cluster.restart(second, large.apply(Build.DIVERGES));
+        cluster.restartWithoutResults(second, large.apply(Build.DIVERGES));
         cluster.runFor(8_000);
-        cluster.restart(first, large.apply(Build.USUAL));
+        cluster.restartWithoutResults(first, large.apply(Build.USUAL));
         cluster.runFor(15_000);
 
         cluster.limitBandwidth(third, 50_000);
@@ -163,7 +163,7 @@ final class ReturningVoterTest extends BuildsScenario {
     void correctReplayHelpsTheOriginalToOutvoteTheFaultyMember() {
         rollOutToSecond(/* hasThirdAppliedTheCommand= */ false);
 
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
         cluster.runFor(10_000);
 
         assertThat(states(second)).contains("a halted");
@@ -176,9 +176,9 @@ final class ReturningVoterTest extends BuildsScenario {
         cluster.await(submit(first, A, "1"));
         all.forEach(SimulatedMachine::kill);
 
-        cluster.restart(first, Build.DIVERGES);
-        cluster.restart(second, Build.USUAL);
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(first, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
         cluster.runFor(15_000);
 
         assertThat(states(first)).contains("a halted");

@@ -190,6 +190,13 @@ final class SimulatedCluster implements SimulatedMachine.Owner {
         up(machine, MemberBootstrap.Intent.RESUME);
     }
 
+    /** Like {@link #restart}, but only other members can show that the replay changes a result. */
+    void restartWithoutResults(SimulatedMachine machine, UnaryOperator<RaftOptions> options) {
+        machine.kill();
+        ResultsFiles.delete(machine);
+        restart(machine, options);
+    }
+
     /** Starts members with changed options: the first bootstraps the cluster, and the others join it. */
     List<SimulatedMachine> grow(int members, int level, UnaryOperator<RaftOptions> options) {
         List<SimulatedMachine> started = new ArrayList<>();

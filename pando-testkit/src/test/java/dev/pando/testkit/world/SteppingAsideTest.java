@@ -26,7 +26,7 @@ final class SteppingAsideTest {
 
     SteppingAsideTest() {
         cluster.await(submit(first, A, "1"));
-        cluster.restart(second, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.DIVERGES);
         cluster.runFor(5_000);
     }
 

@@ -30,7 +30,7 @@ final class UnhealthyLeaderTest extends BuildsScenario {
 
     @Test
     void haltedLeaderUnderLoadTransfersToTheSlowerHealthyVoter() {
-        cluster.restart(third, Build.CORRECTED);
+        cluster.restartWithoutResults(third, Build.CORRECTED);
         cluster.runFor(3_000);
         long delayNanos = Duration.ofMillis(20).toNanos();
         cluster.network().delays(third.host(), first.host(), delayNanos, delayNanos);
@@ -93,7 +93,7 @@ final class UnhealthyLeaderTest extends BuildsScenario {
     @Test
     void divergedLeaderDoesNotSpreadItsState() {
         // The third member diverges, and takes a snapshot of its wrong state.
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
         for (int i = 0; i < 5; i++) {
             cluster.await(submit(third, A, "x".repeat(60_000)));
@@ -106,7 +106,7 @@ final class UnhealthyLeaderTest extends BuildsScenario {
         second.kill();
         cluster.await(submit(first, B, "1"));
         first.kill();
-        cluster.restart(second, Build.CANNOT_RESTORE);
+        cluster.restartWithoutResults(second, Build.CANNOT_RESTORE);
         cluster.runFor(5_000);
         assertThat(cluster.leader()).isSameAs(third);
 

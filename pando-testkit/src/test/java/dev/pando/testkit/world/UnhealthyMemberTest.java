@@ -44,7 +44,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     }
 
     private void deploy(SimulatedMachine machine, UnaryOperator<RaftOptions> build) {
-        cluster.restart(machine, build);
+        cluster.restartWithoutResults(machine, build);
         cluster.runFor(5_000);
     }
 

@@ -56,7 +56,7 @@ final class WitnessFaultsTest {
         other.kill();
         cluster.await(submit(pair.first, B, "x"));
         pair.first.kill();
-        cluster.restart(other, WitnessedPair.WITNESS);
+        cluster.restartWithoutResults(other, WitnessedPair.WITNESS);
         cluster.runUntil(() -> leads(pair.witness), 10_000, "the witness's election");
 
         SimulatedMachine added = join(Build.USUAL);
@@ -66,7 +66,7 @@ final class WitnessFaultsTest {
     /** Makes the witness fall behind, so that it must install a snapshot while the full members disagree. */
     private void installDuringDispute() {
         pair.witness.kill();
-        cluster.restart(pair.second, Build.DIVERGES);
+        cluster.restartWithoutResults(pair.second, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(pair.first, A, "1"));
         pair.writeTwoSnapshotsWorth();
@@ -74,7 +74,7 @@ final class WitnessFaultsTest {
         cluster.await(submit(pair.first, B, "x"));
         cluster.runFor(500);
         cluster.await(member(pair.second).compactAsync());
-        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.restartWithoutResults(pair.witness, WitnessedPair.WITNESS);
         cluster.runFor(5_000);
     }
 
@@ -82,7 +82,7 @@ final class WitnessFaultsTest {
     void witnessReplacesTheSnapshotFromADisputeEvenIfItRestarts() {
         installDuringDispute();
         cluster.await(member(pair.first).removeAsync(id(pair.second)));
-        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.restartWithoutResults(pair.witness, WitnessedPair.WITNESS);
         cluster.runFor(15_000);
 
         assertThat(stateFromWitness()).isEqualTo("1");
@@ -94,8 +94,8 @@ final class WitnessFaultsTest {
         cluster.await(member(pair.first).removeAsync(id(pair.second)));
         pair.witness.kill();
         pair.first.kill();
-        cluster.restart(pair.first, Build.USUAL);
-        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.restartWithoutResults(pair.first, Build.USUAL);
+        cluster.restartWithoutResults(pair.witness, WitnessedPair.WITNESS);
         cluster.runFor(15_000);
 
         assertThat(stateFromWitness()).isEqualTo("1");
@@ -103,7 +103,7 @@ final class WitnessFaultsTest {
 
     @Test
     void skipOfAnAcknowledgedCommandNeedsForceWhileTheOtherFullMemberIsDown() {
-        cluster.restart(pair.second, Build.CORRECTED);
+        cluster.restartWithoutResults(pair.second, Build.CORRECTED);
         cluster.runFor(3_000);
         assertThat(cluster.await(submit(pair.second, A, Build.POISON))).isEqualTo("1");
         cluster.runFor(3_000);
@@ -127,7 +127,7 @@ final class WitnessFaultsTest {
     void witnessReplacesItsSnapshotAfterAMemberIsOutvoted() {
         pair.writeTwoSnapshotsWorth();
         SimulatedMachine third = join(Build.USUAL);
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
         long suspectIndex = WitnessedPair.snapshotIndex(pair.witness);
         cluster.await(submit(pair.first, A, "1"));
@@ -155,7 +155,7 @@ final class WitnessFaultsTest {
         assertThat(cluster.failureOf(member(pair.second).retireAsync(B.name()))).hasMessageContaining("is a witness");
         assertThat(member(pair.second).status().lastIndex()).isEqualTo(lastIndex);
 
-        cluster.restart(pair.first, Build.USUAL);
+        cluster.restartWithoutResults(pair.first, Build.USUAL);
         cluster.runFor(5_000);
         cluster.await(member(pair.second).skipAsync(index));
         cluster.await(member(pair.second).retireAsync(B.name()));
@@ -185,7 +185,7 @@ final class WitnessFaultsTest {
 
     @Test
     void disputeDoesNotFillTheDiskOfAWitness() {
-        cluster.restart(pair.second, Build.DIVERGES);
+        cluster.restartWithoutResults(pair.second, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(pair.first, A, "1"));
         pair.witness.disk().setCapacity(SMALL_DISK_BYTES);

@@ -45,7 +45,7 @@ final class WitnessStorageTest {
     void witnessCompactsWithTheLeadersSnapshotAndRestartsFromIt() {
         pair.writeTwoSnapshotsWorth();
         pair.writeTwoSnapshotsWorth();
-        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.restartWithoutResults(pair.witness, WitnessedPair.WITNESS);
         cluster.runFor(2_000);
 
         assertThat(WitnessedPair.snapshotIndex(pair.witness)).isEqualTo(WitnessedPair.snapshotIndex(pair.first));
@@ -59,7 +59,7 @@ final class WitnessStorageTest {
         pair.witness.kill();
         pair.writeTwoSnapshotsWorth();
         pair.writeTwoSnapshotsWorth();
-        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.restartWithoutResults(pair.witness, WitnessedPair.WITNESS);
         pair.second.kill();
 
         assertThat(cluster.await(submit(pair.first, A, "1"))).isEqualTo("1");
@@ -69,7 +69,7 @@ final class WitnessStorageTest {
     @Test
     void witnessScrubsItsSnapshotAndReplacesACorruptOne() {
         pair.writeTwoSnapshotsWorth();
-        cluster.restart(
+        cluster.restartWithoutResults(
                 pair.witness, options -> WitnessedPair.WITNESS.apply(options).scrubBytesPerSecond(64 << 20));
         cluster.runFor(1_000);
 
@@ -118,7 +118,7 @@ final class WitnessStorageTest {
 
     @Test
     void witnessWaitsForTheResultsOfAFullMemberThatLagsBriefly() {
-        cluster.restart(pair.second, Build.DIVERGES);
+        cluster.restartWithoutResults(pair.second, Build.DIVERGES);
         cluster.runFor(30_000);
         cluster.limitBandwidth(pair.second, 80_000);
         for (int i = 0; i < 6; i++) {
@@ -169,7 +169,7 @@ final class WitnessStorageTest {
     /** During a dispute, the leader's state may be the wrong one, so the witness does not copy its snapshots. */
     @Test
     void disputeHaltsNeitherFullMemberAndSuspendsCopiesUntilOneIsRemoved() {
-        cluster.restart(pair.second, Build.DIVERGES);
+        cluster.restartWithoutResults(pair.second, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(pair.first, A, "1"));
         pair.writeTwoSnapshotsWorth();
@@ -208,7 +208,7 @@ final class WitnessStorageTest {
 
     @Test
     void witnessDoesNotCountAsTheLastHealthyVoter() {
-        cluster.restart(pair.second, Build.THROWS);
+        cluster.restartWithoutResults(pair.second, Build.THROWS);
         cluster.await(submit(pair.first, A, "1"));
         cluster.runFor(2_000);
 
@@ -244,7 +244,7 @@ final class WitnessStorageTest {
 
         pair.first.kill();
         pair.second.kill();
-        cluster.restart(pair.witness, WitnessedPair.WITNESS);
+        cluster.restartWithoutResults(pair.witness, WitnessedPair.WITNESS);
         cluster.runFor(500);
         assertThat(member(pair.witness).log().firstIndex()).isEqualTo(index + 1);
     }

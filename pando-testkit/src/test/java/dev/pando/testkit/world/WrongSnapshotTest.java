@@ -55,7 +55,7 @@ final class WrongSnapshotTest extends BuildsScenario {
 
     /** Makes the third member diverge, and returns as soon as it reports its halt. */
     private void diverge() {
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
         cluster.await(submit(first, A, "1"));
         awaitHalt();
@@ -74,7 +74,7 @@ final class WrongSnapshotTest extends BuildsScenario {
         diverge();
         all.forEach(SimulatedMachine::kill);
 
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
         Requester backup = Requester.sendFrom(
                 cluster.machine(), third, new Packet.ExportOpen(/* requestId= */ 1, /* forBackup= */ true));
@@ -83,7 +83,7 @@ final class WrongSnapshotTest extends BuildsScenario {
         assertThat(cluster.failureOf(member(third).machine(A).readAsync("", Consistency.LOCAL)))
                 .hasMessageContaining("has diverged");
         assertThat(backup.responses().toString()).contains("has diverged");
-        cluster.restart(first, Build.USUAL);
+        cluster.restartWithoutResults(first, Build.USUAL);
         replaceState();
         assertThat(cluster.await(read(third, A))).isEqualTo("1");
     }
@@ -92,7 +92,7 @@ final class WrongSnapshotTest extends BuildsScenario {
     @Test
     void memberThatLosesTheReplacingSnapshotHaltsWithoutAnAlarmUntilItIsReplacedAgain() throws IOException {
         diverge();
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
         replaceState();
         cluster.runFor(3_000);
         third.kill();
@@ -102,7 +102,7 @@ final class WrongSnapshotTest extends BuildsScenario {
         assertThat(snapshots).hasSize(1);
         third.disk().flip(snapshots.get(0), /* offset= */ 50, /* mask= */ 1);
 
-        cluster.restart(third, Build.USUAL);
+        cluster.restartWithoutResults(third, Build.USUAL);
         cluster.runFor(3_000);
 
         assertThat(states(third)).contains("a halted");
@@ -114,7 +114,7 @@ final class WrongSnapshotTest extends BuildsScenario {
 
     @Test
     void retryGetsNoCachedResultOfTheWrongState() {
-        cluster.restart(third, Build.DIVERGES);
+        cluster.restartWithoutResults(third, Build.DIVERGES);
         cluster.runFor(3_000);
         ClientSession session = cluster.await(member(first).openClientSession(Duration.ofMinutes(10)));
         cluster.await(session.machine(A, /* firstNumber= */ 1).submitAsync("1"));
@@ -133,7 +133,7 @@ final class WrongSnapshotTest extends BuildsScenario {
         diverge();
 
         // The second member now computes the same wrong result, and becomes the leader.
-        cluster.restart(second, Build.DIVERGES);
+        cluster.restartWithoutResults(second, Build.DIVERGES);
         cluster.runFor(2_000);
         cluster.await(member(second).transferLeadershipAsync(id(second)));
         cluster.runFor(30_000);
@@ -142,7 +142,7 @@ final class WrongSnapshotTest extends BuildsScenario {
         assertThat(cluster.failureOf(member(first).replaceStateAsync(id(third))))
                 .hasMessageContaining("dispute");
         assertThat(states(third)).contains("a halted");
-        cluster.restart(second, Build.USUAL);
+        cluster.restartWithoutResults(second, Build.USUAL);
         cluster.await(member(first).replaceStateAsync(id(second)));
         replaceState();
         assertThat(cluster.await(read(third, A))).isEqualTo("1");

@@ -12,6 +12,7 @@ import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.format.Remedy;
 import dev.pando.internal.service.EffectMismatchException;
 import dev.pando.internal.service.OutsideEditException;
+import dev.pando.runtime.divergence.ChangedResultException;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ public record Halt(
         MISMATCH,
         /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
         RAW_ENTRY,
-        /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
+        /** The state machine has no state to read: it could not be created, or failed to restore or to replay. */
         NO_STATE,
         /** The state machine's store is corrupt, and {@code StoreRepair} will rebuild it. */
         CORRUPT,
@@ -89,6 +90,10 @@ public record Halt(
                     + " copies the checkpoint of a member that agrees, after a back-off if it has done so before."
                     + COMMITTED;
             return new Halt(machine.id(), name, index, Reason.MISMATCH, message, cause);
+        }
+        if (cause instanceof ChangedResultException) {
+            String message = "State machine " + name + " is halted on this member. " + cause.getMessage();
+            return new Halt(machine.id(), name, index, Reason.NO_STATE, message, null);
         }
         if (machine.hasMigrationFailed() && !FullDisks.hasCaused(cause)) {
             String message = "State machine " + name + " failed to migrate at entry " + index

@@ -27,7 +27,9 @@ import dev.pando.internal.loop.TaskAbandoned;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.internal.service.Migratable;
+import dev.pando.runtime.divergence.ChangedResultException;
 import dev.pando.runtime.divergence.ResultChecksums;
+import dev.pando.runtime.divergence.ResultRecorder;
 import dev.pando.storage.snapshot.CleanStop;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
@@ -54,6 +56,13 @@ public final class HostedMachine<C, R> {
     private final InstanceRecord record;
     private final boolean mayInterruptQueries;
     private ResultChecksums checksums;
+
+    /** Null unless a replay runs the application's code. Set before other threads see this instance. */
+    private @Nullable ResultRecorder recorder;
+
+    /** The last entry that the instance had applied at the end of the last batch. Read by any thread. */
+    private volatile long batchedIndex;
+
     private @Nullable PostponedDeadlines postponed;
 
     /** Whether the last entry made the deadline due. */
@@ -225,6 +234,34 @@ public final class HostedMachine<C, R> {
         postponed = deadlines;
     }
 
+    /** Records the results from now on, and checks the replay from a snapshot. Called before the instance is used. */
+    public void recordWith(ResultRecorder results, long snapshotIndex) {
+        recorder = results;
+        results.startFrom(snapshotIndex);
+    }
+
+    /** Returns whether a replay of this state machine runs code that the application's next release may change. */
+    public boolean replaysApplicationCode() {
+        return evaluator == null && format.kind() != ResultFormat.Kind.RECIPE;
+    }
+
+    /** Returns whether the results are recorded. Called by any thread. */
+    public boolean isRecorded() {
+        return recorder != null;
+    }
+
+    /** Returns whether a replay from a snapshot would run such code. Called by any thread. */
+    public boolean hasCommandsAfter(long snapshotIndex) {
+        return recorder != null && batchedIndex > snapshotIndex;
+    }
+
+    /** Notes that a snapshot of the current state is being taken. */
+    public void onSnapshot(long index) {
+        if (recorder != null) {
+            recorder.onSnapshot(checksums, index);
+        }
+    }
+
     /** Returns when the next deadline is due for the entry at an index, after any postponement. Called by any thread. */
     public long dueMs(long index, IntSupplier activeVersion) {
         OptionalInt next = migration;
@@ -322,8 +359,16 @@ public final class HostedMachine<C, R> {
         return evaluator != null && evaluator.takeCheckpointRequest();
     }
 
-    /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
+    /**
+     * Ends the batch if it has changed anything. This must precede the release of the batch's results.
+     *
+     * @return what the state machine threw, now or at an earlier call
+     */
     public @Nullable Throwable endBatch() {
+        if (recorder != null && batchedChanges != changes) {
+            recorder.record(checksums);
+            batchedIndex = context.index();
+        }
         if (batchedChanges != changes && batchFailure == null) {
             batchedChanges = changes;
             try {
@@ -421,8 +466,20 @@ public final class HostedMachine<C, R> {
         return applied;
     }
 
-    /** Encodes a command's outcome and adds it to the {@link #checksums}. Any exception comes from the codec. */
-    public byte[] recordOutcome(long index, CommandOutcome<R> outcome) {
+    /**
+     * Encodes a command's outcome and adds it to the {@link #checksums}. Any other exception comes from the codec.
+     *
+     * @throws ChangedResultException if this is a replay, and an earlier run of the member had other results
+     */
+    public byte[] recordOutcome(long index, long term, CommandOutcome<R> outcome) {
+        byte[] encoded = addToChecksums(index, outcome);
+        if (recorder != null) {
+            recorder.check(checksums, term);
+        }
+        return encoded;
+    }
+
+    private byte[] addToChecksums(long index, CommandOutcome<R> outcome) {
         R value = outcome.value();
         if (value == null) {
             checksums.addRejection(index);

@@ -8,10 +8,12 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.divergence.ResultRecorder;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
@@ -26,6 +28,7 @@ import dev.pando.storage.snapshot.CleanStop;
 import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +73,9 @@ public final class HostedMachines {
 
     /** The ids that occurred in a snapshot or an entry. Only grows. Read by any thread. */
     private final Set<Integer> used = ConcurrentHashMap.newKeySet();
+
+    /** By id, for the state machines whose replay runs the application's code. */
+    private final Map<Integer, ResultRecorder> recorders = new TreeMap<>();
 
     private ResultCache results = new ResultCache();
     private @Nullable AppliedState state;
@@ -256,6 +262,7 @@ public final class HostedMachines {
     /** Closes all instances, and then runs a task. */
     public void close(Runnable then) {
         state = null;
+        recorders.values().forEach(ResultRecorder::close);
         lifecycle.stop(sorted, then);
     }
 
@@ -310,10 +317,11 @@ public final class HostedMachines {
         discarded.clear();
     }
 
-    private void adopt(HostedMachine<?, ?> machine) {
+    private void adopt(HostedMachine<?, ?> machine, long snapshotIndex) {
         boolean isAcquired = lifecycle.acquire(machine);
         if (isAcquired) {
             machine.setPostponed(skips.postponed());
+            attachRecorder(machine, snapshotIndex);
             byId.put(machine.id(), machine);
             CleanStop stop = machine.keptSince();
             if (stop != null && stop.snapshotIndex() == resources.snapshotIndex()) {
@@ -325,6 +333,22 @@ public final class HostedMachines {
         } else {
             loader.haltAsUnusable(machine, resources.snapshotIndex(), InstanceRecord.SHARED);
         }
+    }
+
+    /** An ephemeral member never restarts, and the fleet's metadata has Pando's own state machines. */
+    private void attachRecorder(HostedMachine<?, ?> machine, long snapshotIndex) {
+        boolean isExempt = resources.config().options().isEphemeral()
+                || GroupNames.METADATA.equals(resources.environment().groupName());
+        if (machine.replaysApplicationCode() && !isExempt) {
+            String name = machine.type().name();
+            ResultRecorder recorder =
+                    recorders.computeIfAbsent(machine.id(), id -> new ResultRecorder(resources, name, id));
+            machine.recordWith(recorder, snapshotIndex);
+        }
+    }
+
+    public Collection<ResultRecorder> recorders() {
+        return recorders.values();
     }
 
     /** Halts the state machines that the snapshot has not reset, because a replay would apply their entries twice. */
@@ -341,10 +365,13 @@ public final class HostedMachines {
 
     /** Sends retries to another member while a state is wrong. The cache does not know which results came from it. */
     public void withholdWrongResults() {
-        halts.all().stream().filter(Halt::awaitsSnapshot).findFirst().ifPresent(halt -> {
-            byte[] outcome = halt.encodedOutcome();
-            results.all().forEach(result -> results.replace(result.session(), result.sequence(), outcome));
-        });
+        halts.all().stream().filter(Halt::awaitsSnapshot).findFirst().ifPresent(this::withholdResults);
+    }
+
+    /** Replaces all cached results by the outcome of a halt. */
+    public void withholdResults(Halt halt) {
+        byte[] outcome = halt.encodedOutcome();
+        results.all().forEach(result -> results.replace(result.session(), result.sequence(), outcome));
     }
 
     /** Creates a discarded state machine again. If its factory fails, it stays halted and the others continue. */
@@ -378,7 +405,9 @@ public final class HostedMachines {
                 if (which.test(spec.type().id()) && !loader.isExcluded(spec.type())) {
                     HostedMachine<?, ?> machine = loader.create(spec, reader);
                     if (machine != null) {
-                        adopt(machine);
+                        adopt(
+                                machine,
+                                reader == null ? 0 : reader.snapshot().point().index());
                     }
                 }
             }

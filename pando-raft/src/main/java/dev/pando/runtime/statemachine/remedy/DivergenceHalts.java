@@ -88,6 +88,28 @@ public final class DivergenceHalts {
         resources.loops().node.execute(() -> resources.identity().snapshotIsWrong(id, index, onRecorded));
     }
 
+    /**
+     * Halts an instance that has applied old commands with other results than another member has recorded. The member
+     * replaces the state by itself, and stores no halt, because the previous release would compute the right state.
+     */
+    public void replaceChanged(ResultChecksums checksums, String finding) {
+        int id = MachineIds.of(checksums.machine());
+        HostedMachine<?, ?> machine = machines.get(id);
+        AppliedState state = machines.state();
+        if (machine == null || machine.checksums() != checksums || state == null) {
+            return; // that instance is no longer in service
+        }
+        checksums.markWrong();
+        long index = Math.max(state.index(), snapshots.latestIndex());
+        String message = "State machine " + checksums.machine() + " is halted on this member. " + finding
+                + " No command is lost. The member replaces its state with a snapshot from a healthy leader."
+                + " If there is none, restart the members with the release of your application that ran before.";
+        halts.add(new Halt(id, checksums.machine(), index, Halt.Reason.REPLACING, message, null));
+        machines.withholdWrongResults();
+        snapshots.resumeChecks();
+        restartFeed.run();
+    }
+
     private void recorded(Halt halt) {
         snapshots.resumeChecks();
         halts.add(halt);

@@ -95,6 +95,7 @@ public final class SkipApplier {
         targets.remove(target); // withdraws an earlier request
         targets.put(requestIndex, target);
         snapshots.skipped(requestIndex);
+        machines.recorders().forEach(recorder -> recorder.onSkip(requestIndex));
         // Checksums that have arrived from other members may include the entry.
         machines.all().stream()
                 .filter(machine -> halts.of(machine.id()) != null)

@@ -49,6 +49,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     private final FileSnapshotStore store;
     private final HostedMachines machines;
     private final MemberLoops loops;
+    private final boolean keepsLog;
     private final SessionTable sessions;
     private final List<ResultCache.Result> results;
     private final StateMachine.View skips;
@@ -71,7 +72,9 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     /** Taking a snapshot changes no state, so even an Error is only a failed attempt. */
     private @Nullable Throwable failure;
 
-    SnapshotJob(FileSnapshotStore store, HostedMachines machines, AppliedState state, MemberLoops loops) {
+    SnapshotJob(
+            FileSnapshotStore store, HostedMachines machines, AppliedState state, MemberLoops loops, boolean keepsLog) {
+        this.keepsLog = keepsLog;
         this.store = store;
         this.machines = machines;
         this.loops = loops;
@@ -217,6 +220,11 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     @Override
     public boolean usesDiskSpace() {
         return true;
+    }
+
+    @Override
+    public boolean keepsLog() {
+        return keepsLog;
     }
 
     @Override

@@ -20,9 +20,11 @@ import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
+import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import dev.pando.runtime.statemachine.result.AppliedIndexWaiters;
 import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
@@ -59,11 +61,12 @@ public final class SnapshotScheduler {
     /** The limit for a policy that makes a snapshot due by age. */
     private static final long AGED_HALT_LIMIT_BYTES = 1 << 30;
 
-    /** A shorter log is replayed so quickly that a member closes without a checkpoint. */
+    /** A shorter log is replayed so quickly that a member needs no checkpoint to save time. */
     private static final long LAST_CHECKPOINT_BYTES = 4 << 20;
 
     private final NodeContext node;
     private final EventLoop loop;
+    private final LogStore log;
     private final FileSnapshotStore store;
     private final CompactionPolicy policy;
     private final LogCompactor compactor;
@@ -116,6 +119,9 @@ public final class SnapshotScheduler {
 
     private long retryAtNanos;
 
+    /** Whether the member closes with a snapshot that is not due, so that its listeners still expect the entries. */
+    private boolean keepsLog;
+
     /** Whether the last call of the policy has thrown. */
     private boolean hasPolicyFailed;
 
@@ -153,6 +159,7 @@ public final class SnapshotScheduler {
         this.isReplaying = isReplaying;
         this.node = node;
         this.loop = resources.loops().machines;
+        this.log = resources.store();
         this.store = FileSnapshotStore.of(resources.store());
         this.policy = resources.config().options().compaction();
         this.compactor = compactor;
@@ -292,21 +299,53 @@ public final class SnapshotScheduler {
                         machine.takesCheckpointsAt(machines.configuration().level()));
     }
 
-    /** Takes a checkpoint for a closing member, if that costs less than the next start's replay. Called by any thread. */
-    public CompletableFuture<Void> takeLastCheckpoint() {
+    /** Returns whether any command would make a closing member take a snapshot. Called by any thread. */
+    public boolean isNeededAtClose() {
+        boolean isPossible = halts.isEmpty() && !policy.equals(CompactionPolicy.never());
+        return isPossible && machines.all().stream().anyMatch(HostedMachine::isRecorded);
+    }
+
+    /** Returns whether a replay from the current snapshot would run the application's code. Called by any thread. */
+    public boolean hasCommandsToReplay() {
+        long coveredIndex = coveredIndex();
+        return machines.all().stream().anyMatch(machine -> machine.hasCommandsAfter(coveredIndex));
+    }
+
+    /**
+     * Takes a snapshot for a closing member, if the next start's replay would run the application's code, or cost more
+     * than a checkpoint. Called by any thread.
+     */
+    public CompletableFuture<Void> takeLast() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (!takesCheckpoints() || policy.equals(CompactionPolicy.never())) {
+        if ((!takesCheckpoints() && !isNeededAtClose()) || policy.equals(CompactionPolicy.never())) {
             done.complete(null);
             return done;
         }
         loop.execute(() -> {
-            if (logBytes >= Math.max(LAST_CHECKPOINT_BYTES, store.copiedBytes()) && !isReplaying.getAsBoolean()) {
-                takeNow(done);
+            boolean savesTime = takesCheckpoints() && logBytes >= Math.max(LAST_CHECKPOINT_BYTES, store.copiedBytes());
+            if ((savesTime || hasCommandsToReplay()) && !isReplaying.getAsBoolean()) {
+                keepsLog = !savesTime && !isWholeLogDue();
+                awaiting.add(done);
+                takeAwaited();
             } else {
                 done.complete(null);
             }
         });
         return done;
+    }
+
+    /**
+     * Asks the policy about all stored entries. It usually sees only those after the snapshot, so the log of a member
+     * that restarts often would otherwise never be compacted.
+     */
+    private boolean isWholeLogDue() {
+        long storedEntries = log.lastIndex() - log.baseIndex();
+        long averageBytes = logBytes / Math.max(1, entries); // unlike the files, the policy counts no overhead
+        try {
+            return isDue(Math.min(log.logBytes(), storedEntries * averageBytes), storedEntries, age());
+        } catch (Exception | Error ofPolicy) {
+            return false; // the periodic check reports the policy's failure
+        }
     }
 
     private void report(@Nullable Throwable failure) {
@@ -371,8 +410,11 @@ public final class SnapshotScheduler {
 
     /** Asks the policy about a fraction of the log since the current snapshot. */
     private boolean isDue(int divisor, Duration age) {
-        CompactionPolicy.Situation situation =
-                new CompactionPolicy.Situation(logBytes / divisor, entries / divisor, store.copiedBytes(), age);
+        return isDue(logBytes / divisor, entries / divisor, age);
+    }
+
+    private boolean isDue(long bytes, long count, Duration age) {
+        CompactionPolicy.Situation situation = new CompactionPolicy.Situation(bytes, count, store.copiedBytes(), age);
         return loops.machineCalls.call(
                 null, MachineCall.COMPACTION_POLICY, () -> Failures.callApplication(() -> policy.isDue(situation)));
     }
@@ -482,9 +524,10 @@ public final class SnapshotScheduler {
             finished(unavailable());
             return;
         }
-        SnapshotJob started = new SnapshotJob(store, machines, state, loops);
+        SnapshotJob started = new SnapshotJob(store, machines, state, loops, keepsLog);
         job = started;
         startedIndex = state.index();
+        machines.all().forEach(machine -> machine.onSnapshot(state.index()));
         long takenBytes = logBytes;
         long takenEntries = entries;
         long takenNanos = machines.replayCost().nanos();

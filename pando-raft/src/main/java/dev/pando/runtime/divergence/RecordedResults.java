@@ -1,0 +1,40 @@
+package dev.pando.runtime.divergence;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checksums that a member has stored of one state machine's results. Immutable.
+ *
+ * @param term the term of the last command
+ * @param origins the sums at each snapshot from which a replay may start, with the snapshot's index
+ * @param report the checkpoints of the commands; at least one
+ */
+record RecordedResults(long term, List<Checkpoint> origins, ChecksumReport report) {
+
+    long lastIndex() {
+        return report.checkpoints().get(report.checkpoints().size() - 1).index();
+    }
+
+    /** Returns a comparison with a replay from a snapshot; null if this record has no results to compare it with. */
+    @Nullable PeerComparison compareFrom(long snapshotIndex) {
+        Checkpoint origin = origins.stream()
+                .filter(each -> each.index() == snapshotIndex)
+                .findAny()
+                .orElse(null);
+        if (origin == null || lastIndex() <= snapshotIndex) {
+            return null;
+        }
+        PeerComparison comparison = PeerComparison.startingAt(origin);
+        comparison.receive(report);
+        return comparison;
+    }
+
+    /** Returns a record with fewer checkpoints, which cover the same commands. */
+    RecordedResults thinnedTo(int heapBytes) {
+        CheckpointHistory history = new CheckpointHistory();
+        report.checkpoints().forEach(history::add);
+        history.thin(heapBytes / history.last().heapBytes());
+        return new RecordedResults(term, origins, new ChecksumReport(report.keys(), history.all()));
+    }
+}

@@ -1,0 +1,214 @@
+package dev.pando.runtime.divergence;
+
+import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.storage.directory.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a replay from changing the results of one state machine. It stores the {@link ResultChecksums} after each
+ * batch, before any caller receives a result. The member's next run compares its replay with them, by the rules for
+ * another member's results.
+ *
+ * <p>A recorder outlasts the state machine's instances. A failure of its file only loses evidence, so the member
+ * continues. Runs on the state machine loop.
+ */
+public final class ResultRecorder {
+    /** With more members in the process, open files would use up a host's descriptors, whose eviction needs an fsync. */
+    private static final int MAX_MEMBERS_WITH_OPEN_FILE = 64;
+
+    /** The back-off after a failed write. */
+    private static final long RETRY_NANOS = 1_000_000_000;
+
+    private final NodeResources resources;
+    private final String machine;
+    private final ResultsFile file;
+
+    /** What the file held when the member started; null if it held nothing that still applies. */
+    private @Nullable RecordedResults earlier;
+
+    /** Compares the current instance with {@link #earlier}; null once it has passed the end of that record. */
+    private @Nullable PeerComparison replay;
+
+    /** The current instance's sums at the current snapshot, and at the one that is being taken. */
+    private final List<Checkpoint> origins = new ArrayList<>();
+
+    /** The last command that the file covers. An instance writes nothing before it has passed this index. */
+    private long recordedIndex;
+
+    /** The term of the last command. */
+    private long term;
+
+    /** The last skip request that this run has applied. A replay from an earlier snapshot may apply its target. */
+    private long skipIndex;
+
+    private long retryAtNanos;
+    private boolean hasWarned;
+
+    /** Reads what an earlier run has recorded. */
+    public ResultRecorder(NodeResources resources, String machine, int id) {
+        Path folder = DataDirectory.groupFolder(resources.dataDirectory(), NodeConfig.GROUP);
+        Path path = folder.resolve("results-" + HexFormat.of().toHexDigits(id));
+        this.resources = resources;
+        this.machine = machine;
+        this.file = new ResultsFile(resources.environment().disk(), path);
+        this.retryAtNanos = resources.loops().machines.nanoTime();
+        try {
+            RecordedResults stored = file.read(cluster());
+            boolean isHosted = resources.environment().groupName() != null;
+            int heapBytes = isHosted ? ResultChecksums.FEW_BYTES : ResultChecksums.RECENT_BYTES;
+            earlier = stored == null ? null : stored.thinnedTo(heapBytes);
+        } catch (IOException e) {
+            warn(e);
+        }
+    }
+
+    /** Begins with a new instance, which starts from a snapshot. The index is 0 if there is none. */
+    public void startFrom(long snapshotIndex) {
+        file.endAppending();
+        origins.clear();
+        if (snapshotIndex >= skipIndex) {
+            origins.add(Checkpoint.ORIGIN.asOriginAt(snapshotIndex));
+        }
+        replay = earlier == null ? null : earlier.compareFrom(snapshotIndex);
+        if (earlier != null && replay != null) {
+            recordedIndex = Math.max(recordedIndex, earlier.lastIndex());
+        }
+    }
+
+    /**
+     * Checks the command that was last added to the checksums.
+     *
+     * @throws ChangedResultException if the results so far differ from the recorded ones
+     */
+    public void check(ResultChecksums checksums, long commandTerm) {
+        term = commandTerm;
+        if (replay == null || earlier == null) {
+            return;
+        }
+        if (commandTerm > earlier.term()) {
+            forgetEarlier(); // the log has lost the recorded commands, and has others at their indexes
+            return;
+        }
+        Mismatch mismatch = replay.compare(checksums);
+        if (mismatch != null) {
+            throw new ChangedResultException(mismatch, file.path());
+        }
+        if (checksums.lastIndex() >= earlier.lastIndex()) {
+            replay = null;
+        }
+    }
+
+    /** Stores the checksums of the commands since the last call. */
+    public void record(ResultChecksums checksums) {
+        if (checksums.lastIndex() > recordedIndex) {
+            write(checksums);
+        }
+    }
+
+    /** Stores the sums at a snapshot that is being taken. Until it is complete, a replay starts from the current one. */
+    public void onSnapshot(ResultChecksums checksums, long snapshotIndex) {
+        long currentIndex = resources.snapshotIndex();
+        origins.removeIf(origin -> origin.index() != currentIndex || origin.index() == snapshotIndex);
+        origins.add(checksums.history().last().asOriginAt(snapshotIndex));
+        file.endAppending();
+        if (checksums.lastIndex() >= Math.max(1, recordedIndex)) {
+            write(checksums);
+        }
+    }
+
+    /** Gives up the results before a skip, which the operator has decided to change. A snapshot follows each skip. */
+    public void onSkip(long requestIndex) {
+        skipIndex = requestIndex;
+        origins.clear();
+        file.endAppending();
+        forgetEarlier();
+    }
+
+    private void forgetEarlier() {
+        earlier = null;
+        replay = null;
+        recordedIndex = 0;
+    }
+
+    /** Takes back what this run has recorded, because those results are wrong. */
+    void revert() {
+        try {
+            if (earlier == null) {
+                file.delete();
+            } else {
+                file.replace(cluster(), earlier);
+                file.endAppending();
+            }
+        } catch (IOException e) {
+            warn(e);
+        }
+    }
+
+    private void write(ResultChecksums checksums) {
+        long nowNanos = resources.loops().machines.nanoTime();
+        if (nowNanos - retryAtNanos < 0) {
+            return;
+        }
+        try {
+            Checkpoint last = checksums.history().last();
+            if (file.canAppend(last)) {
+                file.append(term, last);
+            } else {
+                file.replace(cluster(), new RecordedResults(term, origins, checksums.reportAfter(0)));
+            }
+            recordedIndex = last.index();
+            if (resources.environment().memory().heap().members() > MAX_MEMBERS_WITH_OPEN_FILE) {
+                file.close();
+            }
+        } catch (IOException e) {
+            retryAtNanos = nowNanos + RETRY_NANOS;
+            file.endAppending();
+            warn(e);
+        }
+    }
+
+    /** Called when the member stops. */
+    public void close() {
+        try {
+            file.close();
+        } catch (IOException e) {
+            warn(e);
+        }
+    }
+
+    private void warn(IOException failure) {
+        if (!hasWarned) {
+            hasWarned = true;
+            String message = "The checksums in {} could not be read or written, so a replay may change the results of"
+                    + " state machine {} unnoticed. Check the disk. Cause: {}";
+            resources.log().warn(message, file.path(), machine, failure.toString());
+        }
+    }
+
+    private String cluster() {
+        return resources.identity().cluster().toString();
+    }
+
+    /** The state machine's name. */
+    String machine() {
+        return machine;
+    }
+
+    @Nullable RecordedResults earlier() {
+        return earlier;
+    }
+
+    /** Returns the index up to which no other member's record counts: this member has its own, or a skip intervenes. */
+    long ownIndex() {
+        if (skipIndex != 0) {
+            return Long.MAX_VALUE;
+        }
+        return earlier == null ? 0 : earlier.lastIndex();
+    }
+}

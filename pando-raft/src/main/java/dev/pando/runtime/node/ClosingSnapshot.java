@@ -1,0 +1,147 @@
+package dev.pando.runtime.node;
+
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.divergence.DivergenceAlarm;
+import dev.pando.runtime.membership.MembershipLifecycle;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.transport.Packet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a snapshot before a graceful stop, so that the application's next release applies no command again. A leader
+ * first transfers leadership, so that clients do not wait for the snapshot. A follower first catches up.
+ *
+ * <p>Recipes and transactional services replay none of the application's code. They get a checkpoint only if that is
+ * cheaper than the replay.
+ *
+ * <p>A member that runs out of time stops without the snapshot, and its next run checks the replay against the recorded
+ * results. Runs on the node's event loop.
+ */
+public final class ClosingSnapshot {
+    /** How long a follower waits to learn the leader's commit index. */
+    private static final long READ_INDEX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** How long it may take to apply the committed entries, including that wait. */
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Includes the catch-up. It leaves time for a leadership transfer within Docker's grace period of 10 s. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final NodeContext node;
+    private final @Nullable StateMachineRunner machines;
+    private final MembershipLifecycle lifecycle;
+    private final LeaderRequests leader;
+    private final DivergenceAlarm alarm;
+
+    /** Whether the results since the member's restart still wait for another voter's confirmation. */
+    private final BooleanSupplier isUnconfirmed;
+
+    /** Null until the member closes. */
+    private @Nullable CompletableFuture<Void> finished;
+
+    private long startNanos;
+
+    ClosingSnapshot(
+            NodeContext node,
+            @Nullable StateMachineRunner machines,
+            MembershipLifecycle lifecycle,
+            LeaderRequests leader,
+            DivergenceAlarm alarm,
+            BooleanSupplier isUnconfirmed) {
+        this.node = node;
+        this.machines = machines;
+        this.lifecycle = lifecycle;
+        this.leader = leader;
+        this.alarm = alarm;
+        this.isUnconfirmed = isUnconfirmed;
+    }
+
+    /** Returns a future that completes on the node's loop when the member may stop. A second call joins the first. */
+    public CompletableFuture<Void> take() {
+        if (finished != null) {
+            return finished;
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        finished = done;
+        StateMachineRunner runner = machines;
+        if (runner == null || node.isStopped() || runner.stuck().problem() != null) {
+            done.complete(null);
+        } else if (runner.snapshots().isNeededAtClose()) {
+            boolean wasLeader = node.isLeader();
+            lifecycle.transferLeadership(() -> catchUp(runner, wasLeader, done));
+        } else {
+            startNanos = node.loop().nanoTime();
+            await(runner.snapshots().takeLast(), TIMEOUT_NANOS, () -> done.complete(null));
+        }
+        return done;
+    }
+
+    private void catchUp(StateMachineRunner runner, boolean knowsCommitIndex, CompletableFuture<Void> done) {
+        startNanos = node.loop().nanoTime();
+        CompletableFuture<Long> readIndex = new CompletableFuture<>();
+        if (knowsCommitIndex || !node.core().canCommit()) {
+            readIndex.complete(0L);
+        } else {
+            Packet request =
+                    new Packet.ReadIndex(node.nextRequestId(), /* leaseSuffices= */ false, /* forwarded= */ false);
+            leader.handle(request, response -> {
+                long index = response instanceof Packet.ReadIndexReply reply ? reply.index() : 0;
+                readIndex.complete(index);
+            });
+        }
+        await(readIndex, READ_INDEX_NANOS, () -> {
+            long index = Math.max(node.commitIndex(), readIndex.getNow(0L));
+            awaitApplied(runner, index, done);
+        });
+    }
+
+    private void awaitApplied(StateMachineRunner runner, long index, CompletableFuture<Void> done) {
+        boolean isCaughtUp = runner.appliedIndex() >= index && !awaitsConfirmation(runner);
+        if (isCaughtUp || node.isStopped() || elapsedNanos() >= CATCH_UP_NANOS) {
+            snapshot(runner, done);
+        } else {
+            node.loop().schedule(POLL_NANOS, () -> awaitApplied(runner, index, done));
+        }
+    }
+
+    private boolean awaitsConfirmation(StateMachineRunner runner) {
+        boolean isPossible = node.core().canCommit() && !alarm.isRaised();
+        return isPossible && isUnconfirmed.getAsBoolean() && runner.snapshots().hasCommandsToReplay();
+    }
+
+    /** A state that may be wrong gets no snapshot, so that a replay with the right release can still correct it. */
+    private void snapshot(StateMachineRunner runner, CompletableFuture<Void> done) {
+        if (node.isStopped() || isUnconfirmed.getAsBoolean() || alarm.isDisputed()) {
+            done.complete(null);
+            return;
+        }
+        CompletableFuture<Void> snapshot = runner.stopApplyingAndSnapshot();
+        await(snapshot, TIMEOUT_NANOS, () -> {
+            if (!snapshot.isDone() && !node.isStopped()) {
+                String message = "This member stops without a snapshot, because that has taken more than {} s. Its next"
+                        + " start replays the log, and halts if a result changes. To avoid the replay, run"
+                        + " `pando compact` before the stop.";
+                node.log().warn(message, TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS));
+            }
+            done.complete(null);
+        });
+    }
+
+    /** Runs a task once a future is done, or at a time that counts from the start of the catch-up. */
+    private void await(CompletableFuture<?> future, long limitNanos, Runnable next) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<?> unused = ended.thenRun(() -> node.loop().execute(next));
+        node.loop().schedule(Math.max(0, limitNanos - elapsedNanos()), () -> ended.complete(null));
+        unused = future.whenComplete((result, failure) -> ended.complete(null));
+    }
+
+    private long elapsedNanos() {
+        return node.loop().nanoTime() - startNanos;
+    }
+}
