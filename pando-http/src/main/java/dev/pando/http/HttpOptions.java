@@ -357,8 +357,8 @@ public final class HttpOptions {
      * Declares where browsers reach this server through a reverse proxy. The server then accepts requests from the
      * console at that address, and {@code /openapi.json} names it. The proxy must remove the URL's path.
      *
-     * <p>A server on loopback that has neither a {@link #token} nor TLS rejects the requests that a proxy has forwarded.
-     * With this declaration it accepts them, so that the proxy alone decides who may call.
+     * <p>A server on loopback that has neither a {@link #token} nor TLS rejects the requests that a proxy has
+     * forwarded. With this declaration it accepts them, so that the proxy alone decides who may call.
      *
      * @param url such as {@code https://admin.example.com/pando/}
      * @since 0.7

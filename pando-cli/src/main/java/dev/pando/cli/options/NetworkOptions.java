@@ -33,8 +33,8 @@ public final class NetworkOptions {
 
     @Option(
             names = "--allow-no-policy",
-            description = "Start without --access-file although the last run enforced a policy, or the servers to join"
-                    + " all do. Every client then has all rights on this server.")
+            description = "Start without --access-file although the last run or the backup's cluster enforced a policy,"
+                    + " or the servers to join all do. Every client then has all rights on this server.")
     private boolean allowNoPolicy;
 
     @Option(

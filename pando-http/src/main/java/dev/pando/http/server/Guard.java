@@ -24,7 +24,7 @@ import org.eclipse.jetty.server.Response;
 /**
  * Enforces the same-origin policy, and admits the senders that the {@link Authenticator} accepts. Requests by web
  * pages of undeclared origins are always rejected, including through DNS rebinding, and those pages cannot embed the web
- * console in a frame. A server that relies on loopback for its protection also rejects what an undeclared proxy forwards.
+ * console in a frame. A server that only loopback protects also rejects what an undeclared proxy forwards.
  */
 public final class Guard {
     /** Restricts the console to its own scripts and styles, and forbids traffic to other hosts. */
