@@ -100,8 +100,8 @@ public interface Member extends AutoCloseable {
      * request. The command takes effect nowhere and is rejected if it is retried.
      *
      * <p>This is for an operator who has diagnosed a command that halts every member. The request is rejected unless
-     * the leader is halted at the same index, and every responsive member has halted without applying the command. An
-     * unresponsive member that did apply it rebuilds its state machine without it, and so does any member that joins later.
+     * the leader is halted at the same index, and every member reports that it has halted without applying the command.
+     * A member that joins later leaves the command out too.
      *
      * @param index the index of the command, from {@link Status#machines}
      * @throws IllegalArgumentException if the command at that index has not halted this member, or this member may have
@@ -117,8 +117,9 @@ public interface Member extends AutoCloseable {
     CompletableFuture<Void> skipAsync(long index);
 
     /**
-     * Like {@link #skip}, but also if a restarted member cannot tell whether it has applied the command. This may undo a
-     * command whose result a caller has. A command that a responsive member is known to have applied is never skipped.
+     * Like {@link #skip}, but also if a member is unresponsive, or has restarted and cannot tell whether it has applied
+     * the command. This may undo a command whose result a caller has. A command that a responsive member is known to
+     * have applied is never skipped.
      *
      * @since 0.4
      */

@@ -451,8 +451,9 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
-     * Like {@link #skip}, but also if a restarted member cannot tell whether it has applied the command. This may undo a
-     * command whose result a caller has. A command that a responsive member is known to have applied is never skipped.
+     * Like {@link #skip}, but also if a member is unresponsive, or has restarted and cannot tell whether it has applied
+     * the command. This may undo a command whose result a caller has. A command that a responsive member is known to
+     * have applied is never skipped.
      *
      * @since 0.4
      */

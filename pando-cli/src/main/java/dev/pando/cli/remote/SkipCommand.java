@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         name = "skip",
         description = {
             "Makes all members skip the command that halted a state machine. The leader and the member at --via"
-                    + " must both be halted at it, and no responsive member may have applied it.",
+                    + " must both be halted at it, and all members must confirm that they have not applied it.",
             "With --json: one object with skipped (the index)."
         })
 public final class SkipCommand extends RemoteCommand {
@@ -21,7 +21,7 @@ public final class SkipCommand extends RemoteCommand {
     @Option(
             names = "--force",
             description =
-                    "Skip even if a restarted member cannot tell whether it has applied the command. This may undo"
+                    "Skip even if a member is down, or cannot tell whether it has applied the command. This may undo"
                             + " a command whose result a caller has.")
     private boolean force;
 

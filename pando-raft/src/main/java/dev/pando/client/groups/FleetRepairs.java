@@ -307,8 +307,8 @@ public final class FleetRepairs {
     }
 
     /**
-     * Fails if all hosts that would move enforce an access policy, and one of ours does not. Their groups could later be
-     * placed on that host, where every client has all rights.
+     * Fails if all hosts that would move enforce an access policy, and one of ours does not. Their groups could later
+     * be placed on that host, where every client has all rights.
      */
     private static void requireKeptPolicy(List<HostInfo> ours, List<HostInfo> theirs) {
         if (theirs.isEmpty() || !theirs.stream().allMatch(FleetRepairs::enforcesPolicy)) {

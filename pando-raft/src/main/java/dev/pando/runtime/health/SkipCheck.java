@@ -2,7 +2,6 @@ package dev.pando.runtime.health;
 
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.internal.format.Postponement;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader calls this class before it appends such a request. A member that has not reached the entry could apply
  * it before the request commits. Every responsive member must therefore report, after the request has arrived, that it
  * halted without applying the entry. Until then, the request is rejected as busy, and its sender retries. A
- * <em>forced</em> skip accepts the risk that a member applied the entry before a restart. Runs on the node's event
- * loop.
+ * <em>forced</em> skip accepts the risk that a member applied the entry before a restart, or before it became
+ * unresponsive. Runs on the node's event loop.
  */
 public final class SkipCheck {
     private static final Refusal UNDECIDED = Rejections.busy("Not all members have reached the entry; retry.");
@@ -121,10 +120,11 @@ public final class SkipCheck {
 
     /** Rejects the request if a process that no longer runs may have applied the entry. */
     private @Nullable Refusal checkStoppedRuns(Remedy remedy, int machine, long target, Targets targets) {
-        if (remedy == Remedy.SKIP && dependsOnWitnesses()) {
+        MemberId unresponsive = unresponsiveFullMember();
+        if (remedy == Remedy.SKIP && unresponsive != null) {
             return rejection(
                     remedy,
-                    "no majority of the full voters is responsive. One that is down may have applied entry " + target
+                    "member " + unresponsive.brief() + " is unresponsive, and may have applied entry " + target
                             + ", so a caller may have seen its effect. Start that member. To drop the command anyway,"
                             + " use forceSkip() (pando skip --force).");
         }
@@ -136,13 +136,13 @@ public final class SkipCheck {
         return rejection(remedy, "member " + doubted.brief() + " " + describeDoubt(remedy, target));
     }
 
-    /**
-     * Without witnesses, a skip commits only if a majority has failed on the entry. With them, the failure may be local
-     * to this leader, while the other full voter has served the application until it went down.
-     */
-    private boolean dependsOnWitnesses() {
-        return node.configuration().servers().stream().anyMatch(Server::isWitness)
-                && !Quorum.isQuorumOfFullVoters(node.configuration(), node::isResponsive);
+    /** Returns a member that runs state machines and cannot report what it has applied, or null if there is none. */
+    private @Nullable MemberId unresponsiveFullMember() {
+        return node.configuration().fullMembers().stream()
+                .map(Server::id)
+                .filter(member -> !member.equals(node.self()) && !node.isResponsive(member))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Starts or continues the wait for the members' reports. Returns whether the request may keep waiting. */

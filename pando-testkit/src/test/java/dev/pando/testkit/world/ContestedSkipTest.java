@@ -43,7 +43,7 @@ final class ContestedSkipTest extends BuildsScenario {
         third.kill();
         cluster.runFor(5_000);
 
-        String skip = outcome(member(second).skipAsync(index));
+        String skip = outcome(member(second).forceSkipAsync(index));
         cluster.runFor(10_000);
 
         // Either both members are still halted, or both have the state without the command.
@@ -98,10 +98,10 @@ final class ContestedSkipTest extends BuildsScenario {
         cluster.failureOf(session.machine(A, /* firstNumber= */ 1).submitAsync("1"));
         writeUntilSnapshotsAreDue(2);
 
-        // The skip is accepted, because the leader cannot reach the replica that has applied the command.
+        // The forced skip is accepted, because the leader cannot reach the replica that has applied the command.
         cluster.cutOff(replica, all);
         cluster.runFor(3_000);
-        cluster.await(member(first).skipAsync(index));
+        cluster.await(member(first).forceSkipAsync(index));
         cluster.network().healAll();
         cluster.runFor(10_000);
         assertThat(cluster.await(read(replica, A))).isEqualTo("1");
@@ -127,6 +127,18 @@ final class ContestedSkipTest extends BuildsScenario {
         long index = haltWithPoison();
 
         assertSkipIsRejected(index, replica, "has passed entry");
+    }
+
+    @Test
+    void commandThatAnUnresponsiveMemberHasAppliedIsNotSkipped() {
+        SimulatedMachine replica = join(Build.CORRECTED, /* isReplica= */ true);
+        long index = haltWithPoison();
+        cluster.runFor(1_000);
+        assertThat(cluster.await(read(replica, A))).isEqualTo("1");
+        cluster.cutOff(replica, all);
+        cluster.runFor(3_000);
+
+        assertSkipIsRejected(index, replica, "is unresponsive, and may have applied entry " + index);
     }
 
     /** The third member applies the poison command, but is halted by another command, before or after it. */

@@ -410,7 +410,7 @@ final class DivergenceTest {
         long index = ((MachineHaltedException) cluster.failureOf(submit(poison))).index();
         cluster.failureOf(submit("count"));
         cluster.runFor(3_000);
-        cluster.await(member(all.get(0)).skipAsync(index));
+        cluster.await(member(all.get(0)).forceSkipAsync(index));
         applyMany(100);
         resume(2);
         assertNoAlarm();

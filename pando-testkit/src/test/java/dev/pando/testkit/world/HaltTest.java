@@ -166,7 +166,7 @@ final class HaltTest {
         for (String text : List.of("1", "2")) {
             long index = poison();
             cluster.failureOf(submit(first, A, text));
-            cluster.await(member(first).skipAsync(index));
+            cluster.await(member(first).forceSkipAsync(index));
         }
 
         cluster.up(third, MemberBootstrap.Intent.RESUME);
@@ -225,7 +225,7 @@ final class HaltTest {
         cluster.runFor(3_000);
         cluster.cutOff(third, List.of(first, second));
         cluster.runFor(3_000);
-        cluster.await(member(first).skipAsync(firstIndex));
+        cluster.await(member(first).forceSkipAsync(firstIndex));
         cluster.network().healAll();
         cluster.runFor(5_000);
         assertThat(status(third).haltedIndex()).isEqualTo(status(first).haltedIndex());

@@ -46,12 +46,16 @@ final class PermanentSkipTest extends BuildsScenario {
         cluster.await(requestSkipAfter(snapshotsDue));
     }
 
-    /** Halts A, submits a command that takes effect after the halt, grows the log, and requests the skip. */
     private CompletableFuture<Void> requestSkipAfter(int snapshotsDue) {
+        return member(first).skipAsync(haltAndWrite(snapshotsDue));
+    }
+
+    /** Halts A, submits a command that takes effect after the halt, and grows the log. Returns the halt's index. */
+    private long haltAndWrite(int snapshotsDue) {
         long index = haltWithPoison();
         cluster.failureOf(submit(first, A, "1"));
         writeUntilSnapshotsAreDue(snapshotsDue);
-        return member(first).skipAsync(index);
+        return index;
     }
 
     @ParameterizedTest
@@ -70,7 +74,7 @@ final class PermanentSkipTest extends BuildsScenario {
     @ValueSource(ints = {0, 8})
     void memberThatWasDownSkipsTheCommand(int snapshotsDue) {
         third.kill();
-        skipAfter(snapshotsDue);
+        cluster.await(member(first).forceSkipAsync(haltAndWrite(snapshotsDue)));
 
         cluster.restart(third, Build.CORRECTED);
 
@@ -97,7 +101,7 @@ final class PermanentSkipTest extends BuildsScenario {
         writeUntilSnapshotsAreDue(2);
         cluster.cutOff(replica, all);
         cluster.runFor(3_000);
-        cluster.await(member(first).skipAsync(index));
+        cluster.await(member(first).forceSkipAsync(index));
         cluster.network().healAll();
         cluster.runUntil(() -> status(replica).haltedIndex() != 0, 10_000, "the halt");
         assertThat(cluster.failureOf(member(replica).machine(A).readAsync("", Consistency.LOCAL)))

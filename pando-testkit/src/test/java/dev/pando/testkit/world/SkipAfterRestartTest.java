@@ -216,7 +216,7 @@ final class SkipAfterRestartTest extends BuildsScenario {
         third.kill();
         cluster.cutOff(replica, List.of(first, second));
         cluster.runFor(5_000);
-        cluster.await(member(first).skipAsync(index));
+        cluster.await(member(first).forceSkipAsync(index));
         cluster.network().healAll();
 
         cluster.await(member(replica).replaceStateAsync(id(replica)));

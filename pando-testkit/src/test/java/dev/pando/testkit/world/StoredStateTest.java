@@ -138,7 +138,7 @@ final class StoredStateTest {
         // The others skip that command without the third member.
         cluster.cutOff(third, cluster.othersThan(third));
         cluster.runFor(5_000);
-        cluster.await(member(first).skipAsync(status(first).haltedIndex()));
+        cluster.await(member(first).forceSkipAsync(status(first).haltedIndex()));
 
         cluster.network().healAll();
         if (isCorruptBeforeTheRequest) {
