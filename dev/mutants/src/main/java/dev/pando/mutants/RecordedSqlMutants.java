@@ -209,8 +209,8 @@ final class RecordedSqlMutants {
                     "Closing a connection rolls nothing back.",
                     SQLITE.edit(
                             "internal/jdbc/ConnectionProxy",
-                            "transaction.discard();\n        isAutoCommit = true;",
-                            "isAutoCommit = true;")),
+                            "try {\n            if (transaction.isOpen()) {",
+                            "try {\n            if (false) {")),
             Mutant.of(
                     "transaction-sql-transactions-alternate",
                     "A rollback can undo a part of another transaction.",
