@@ -244,7 +244,7 @@ public final class RaftOptions {
      *     removed, is running or has a corrupt log
      */
     public Recovery recovery() {
-        return LocalRecovery.open(this);
+        return LocalRecovery.open(this, System.currentTimeMillis());
     }
 
     /**
@@ -439,8 +439,9 @@ public final class RaftOptions {
     }
 
     /**
-     * Lets a server without an access policy start although its last run enforced one, or join servers that all do.
-     * Every client then has all rights on this server. Needed for one start only.
+     * Lets a server without an access policy start although its last run enforced one, join servers that all do, or
+     * restore the backup of a cluster that did. Every client then has all rights on this server. Needed for one start
+     * only.
      *
      * @throws IllegalArgumentException if an access file or an {@link Authorizer} is also set
      * @since 0.5

@@ -9,7 +9,6 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.internal.format.OperatorEntries;
-import dev.pando.runtime.offline.LocalRecovery;
 import dev.pando.runtime.offline.OfflineBackup;
 import dev.pando.storage.offline.OfflineDirectory;
 import java.io.DataInputStream;
@@ -287,7 +286,7 @@ final class FaultyStateTest {
             assertThatThrownBy(() -> OfflineBackup.write(data, OutputStream.nullOutputStream()))
                     .hasMessageContaining("has diverged");
         }
-        try (Recovery recovery = LocalRecovery.open(withoutStateMachine("c"))) {
+        try (Recovery recovery = withoutStateMachine("c").recovery()) {
             assertThat(recovery.divergedMachines()).containsExactly("sum");
             assertThatThrownBy(recovery::run).hasMessageContaining("has diverged");
             recovery.acceptDivergedState();

@@ -228,13 +228,13 @@ final class MembershipMutants {
                             if (store == null) {
                                 store = SurvivorLog.open(directory); // only the new cluster may have a recreated vote
                             }
-                            advance.writeTo(store);
+                            indexes.writeTo(store);
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             """, """
                             if (store == null) {
                                 store = SurvivorLog.open(directory);
                             }
-                            advance.writeTo(store);
+                            indexes.writeTo(store);
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             directory.save(recoveredIdentity(cluster, lostAddresses));
                             """)),

@@ -103,7 +103,7 @@ final class AdvanceOption {
 
     private static List<String> needAdvance(List<CatalogEntry> machines) {
         return machines.stream()
-                .filter(MachineKinds::issuesIndexes)
+                .filter(machine -> !machine.isRetired() && MachineKinds.issuesIndexes(machine.kind()))
                 .map(CatalogEntry::name)
                 .distinct()
                 .toList();

@@ -1,7 +1,6 @@
 package dev.pando.internal.format;
 
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.ProtocolLevel;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,9 +32,9 @@ public final class MachineKinds {
         return kind.equals(TRANSACTIONAL);
     }
 
-    /** Returns whether a state machine is a recipe in use whose versions or fencing tokens are log indexes. */
-    public static boolean issuesIndexes(CatalogEntry machine) {
-        return !machine.isRetired() && INDEX_RECIPES.contains(machine.kind());
+    /** Returns whether this is the kind of a recipe whose versions or fencing tokens are log indexes. */
+    public static boolean issuesIndexes(String kind) {
+        return INDEX_RECIPES.contains(kind);
     }
 
     /** Returns the kind to compare with a call's. Callers do not know a service's mode, so both modes match. */

@@ -108,7 +108,7 @@ public final class LocalRecovery implements Recovery {
     }
 
     /** Opens a member's data directory, with the disk and log store of its options, and reads its whole log. */
-    public static Recovery open(RaftOptions options) {
+    public static Recovery open(RaftOptions options, long nowMs) {
         Path path = options.dataDir();
         if (path == null) {
             throw new IllegalStateException("To recover a member, set its data directory with dataDir().");
@@ -116,12 +116,12 @@ public final class LocalRecovery implements Recovery {
         Interrupts.check("the data directory was opened");
         LocalRecovery recovery =
                 open(options.disk(), options.logStore(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
-        recovery.prepareAdvance(options, System.currentTimeMillis());
+        recovery.prepareAdvance(options, nowMs);
         return recovery;
     }
 
     /**
-     * Like {@link #open(RaftOptions)}, but with the built-in log on the given disk.
+     * Like {@link #open(RaftOptions, long)}, but with the built-in log on the given disk.
      *
      * @param highestLevel the highest supported protocol level; a log at a higher level is rejected
      * @throws InvalidDataException if the directory holds no member of a cluster, the member is running, or its log is
@@ -316,10 +316,9 @@ public final class LocalRecovery implements Recovery {
         if (advance.isRequested()) {
             return true;
         }
-        if (isClone) {
-            return false;
-        }
-        return !application.machines().isEmpty() || machines().stream().anyMatch(MachineKinds::issuesIndexes);
+        boolean issuesIndexes =
+                machines().stream().anyMatch(entry -> !entry.isRetired() && MachineKinds.issuesIndexes(entry.kind()));
+        return !isClone && (issuesIndexes || !application.machines().isEmpty());
     }
 
     /** Returns the least disk space that the copy before the recovery needs. */
