@@ -68,6 +68,7 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
         Path directory = directoryOf(rest.split("\\?", 2)[0].strip());
         Map<String, String> all = UrlParameters.of(rest);
         UrlParameters.addAll(given, all);
+        all.forEach(DriverUrl::requireUnit);
         Map<String, String> member = removeMemberOptions(all);
         String statementTimeout = Objects.requireNonNullElse(all.remove(STATEMENT_TIMEOUT), "30s");
         String busyTimeout = Objects.requireNonNullElse(all.remove(BUSY_TIMEOUT), DEFAULT_BUSY_TIMEOUT_MS);
@@ -99,6 +100,15 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                     + "./data?lease=5s&consistency=local.");
         }
         return Path.of(path).toAbsolutePath().normalize();
+    }
+
+    /** A time that was meant in seconds must not pass as milliseconds. */
+    private static void requireUnit(String name, String value) {
+        boolean isTime = name.equals("lease") || name.endsWith("-timeout");
+        if (isTime && value.matches("0*[1-9]\\d*")) {
+            throw new IllegalArgumentException(
+                    "The option " + name + " needs a unit, as in " + value + "ms or " + value + "s.");
+        }
     }
 
     private static Map<String, String> removeMemberOptions(Map<String, String> all) {

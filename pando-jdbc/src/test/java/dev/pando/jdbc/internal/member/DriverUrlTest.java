@@ -40,6 +40,10 @@ final class DriverUrlTest {
             data?found=                              | found is empty
             data?insecure=&lease=5s                  | insecure is empty
             data?busy_timeout=soon                   | busy_timeout
+            data?lease=30                            | lease needs a unit
+            data?statement-timeout=30                | statement-timeout needs a unit
+            data?election-timeout=500                | election-timeout needs a unit
+            data?join-timeout=60                     | join-timeout needs a unit
             data?mode=memory                         | mode is not supported
             data?secure_delete=on                    | secure_delete is not supported
             """)

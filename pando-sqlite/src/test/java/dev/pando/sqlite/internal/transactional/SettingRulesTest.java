@@ -112,7 +112,7 @@ final class SettingRulesTest {
     }
 
     private static List<String> wordsOf(String text) {
-        return text.isBlank() ? List.of() : List.of(text.strip().split(" +"));
+        return text.isBlank() ? List.of() : List.of(text.strip().split(" +", -1));
     }
 
     static Stream<Line> pragmas() {
