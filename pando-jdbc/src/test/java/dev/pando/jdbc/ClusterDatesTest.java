@@ -93,7 +93,7 @@ final class ClusterDatesTest {
 
     @Test
     void memberWithOtherPropertiesJoinsOnlyOnceTheyAreCorrected() throws SQLException {
-        String join = bootstrap("date_class=TEXT");
+        String join = bootstrap("date_class=TEXT") + "&join-timeout=60m";
 
         assertThatThrownBy(() -> DriverManager.getConnection(url("second", join)))
                 .hasMessageContaining("date_class=TEXT");

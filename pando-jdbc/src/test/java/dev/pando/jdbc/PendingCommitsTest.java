@@ -351,9 +351,9 @@ final class PendingCommitsTest {
         Function<Head, Boolean> commitOn = base -> service.submit(new DriverService.Commit(
                 "other", base, 1, 0, changes.toBytes(), 0, DriverService.Afterwards.RELEASE, 0));
 
-        assertThat(commitOn.apply(new Head(0, 0))).isFalse();
-        assertThat(commitOn.apply(new Head(1, 5))).isFalse();
-        assertThatThrownBy(() -> commitOn.apply(new Head(1, 0)))
+        assertThat(commitOn.apply(new Head(1, 0))).isFalse();
+        assertThat(commitOn.apply(new Head(2, 5))).isFalse();
+        assertThatThrownBy(() -> commitOn.apply(new Head(2, 0))) // the record of dates was the first commit
                 .isInstanceOf(CommandRejectedException.class)
                 .hasMessageContaining("changes 1 rows instead of 99");
     }

@@ -126,10 +126,12 @@ public final class MembershipLifecycle {
     private void checkJoiningHealth() {
         Readiness problem = health.problem();
         joinProblem = problem == null ? "" : describeJoinProblem(problem);
-        if (problem != null
-                && node.configuration().isLearner(node.self())
-                && health.isHaltedUnlikeLeader()
-                && !health.isRepairing()) {
+        if (problem == null || !node.configuration().isLearner(node.self())) {
+            return;
+        }
+        if (problem.state() == Readiness.State.INCOMPATIBLE) { // only a restart can change the release or its settings
+            resources.voting().completeExceptionally(new JoinException("The join has failed." + joinProblem));
+        } else if (health.isHaltedUnlikeLeader() && !health.isRepairing()) {
             String message = "The join has failed." + joinProblem + " This member stops. If it has diverged, move its"
                     + " data directory away before you retry, instead of replacing its state.";
             resources.voting().completeExceptionally(new JoinException(message));
