@@ -17,6 +17,7 @@ module dev.pando {
             dev.pando.http,
             dev.pando.testkit;
     exports dev.pando.backup to
+            dev.pando.jdbc,
             dev.pando.testkit;
     exports dev.pando.client to
             dev.pando.testkit;
@@ -74,7 +75,10 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.host.mux to
             dev.pando.testkit;
+    exports dev.pando.runtime.statemachine.offline to
+            dev.pando.jdbc;
     exports dev.pando.runtime.bootstrap to
+            dev.pando.jdbc,
             dev.pando.testkit;
     exports dev.pando.runtime.offline to
             dev.pando.testkit;

@@ -9,6 +9,7 @@ import dev.pando.host.runtime.LocalHost;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.runtime.bootstrap.InitialBackup;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
@@ -59,11 +60,14 @@ public final class RaftOptions {
      * Starts the first member of a new cluster. If the data directory already holds a member, resumes that member
      * instead of bootstrapping a second cluster.
      *
+     * <p>An empty directory may be a lost disk. The member therefore first listens on its port, and fails if a running
+     * cluster dials it. That takes 2.5 election timeouts, at most 1.1 s on loopback, and no time for port 0.
+     *
      * @param listen the address to listen on, as {@code host:port}. {@code :port} means loopback, or all interfaces if
      *     {@link #tls} or {@link #insecure()} is set. Port 0 picks a free port
      * @throws InterruptedOperationException if the thread is interrupted, here and in {@link #join}, {@link #resume}
      *     and {@link #restore}. The port and the data directory are free, and the interrupt status stays set
-     * @throws StartException if the address or a TLS file is unusable
+     * @throws StartException if the address or a TLS file is unusable, or a running cluster lists the address
      * @throws InvalidDataException if the data directory is unusable or does not fit the registered state machines
      */
     public Member start(String listen) {
@@ -163,16 +167,21 @@ public final class RaftOptions {
 
     /**
      * Like {@link #run()}, but bootstraps from a backup, as {@link #restore(String, Path, long)} does. Every peer must
-     * make this call. Only the peer whose address sorts first reads the file, and only if no peer has data.
+     * make this call. Only the peer whose address sorts first needs the file, and restores it only if no peer has data.
+     * Each peer that has the file then records its use beside it, in a file whose name ends in {@code .pando-used}.
+     *
+     * @throws StartException also if the peers' files differ, or if a cluster has already started from the file
+     * @throws InvalidDataException also if this member's data is of a cluster that started from something else
+     * @throws JoinException also if the peers' cluster started from something else
      */
     public Member runOrRestore(Path backup, long advanceIndexBy) {
-        return PeerLauncher.run(this, null, new PeerLauncher.Restore(backup, advanceIndexBy));
+        return PeerLauncher.run(this, null, new InitialBackup(backup, advanceIndexBy));
     }
 
     /** Like {@link #runOrRestore(Path, long)}, but listens on this address instead of the peer's port. */
     public Member runOrRestore(String listen, Path backup, long advanceIndexBy) {
         Objects.requireNonNull(listen, "listen");
-        return PeerLauncher.run(this, listen, new PeerLauncher.Restore(backup, advanceIndexBy));
+        return PeerLauncher.run(this, listen, new InitialBackup(backup, advanceIndexBy));
     }
 
     /**

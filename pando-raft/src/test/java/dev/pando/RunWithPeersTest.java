@@ -201,6 +201,22 @@ final class RunWithPeersTest {
     }
 
     @Test
+    void aBackupIsNotRestoredTwiceAndDoesNotYieldToOtherData() throws Exception {
+        Path backup = folder.resolve("backup");
+        writeBackup(backup);
+        List<String> peers = freeAddresses(1);
+        at(peers, 0, "trial").start("127.0.0.1:0").close();
+
+        assertThatThrownBy(() -> members.add(at(peers, 0, "trial").runOrRestore(backup, 0)))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("started empty");
+        at(peers, 0, "disk").runOrRestore(backup, 0).close();
+        assertThatThrownBy(() -> members.add(at(peers, 0, "unmounted").runOrRestore(backup, 0)))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("backup.pando-used");
+    }
+
+    @Test
     void anInterruptEndsTheWaitAndFreesThePortAndDirectory() throws Exception {
         List<String> peers = freeAddresses(2);
         CompletableFuture<Member> waiting;

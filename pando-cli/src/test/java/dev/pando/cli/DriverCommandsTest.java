@@ -33,7 +33,7 @@ final class DriverCommandsTest {
 
     @BeforeEach
     void start() throws SQLException {
-        source = new PandoDataSource("jdbc:pando:" + dir.resolve("data"));
+        source = new PandoDataSource("jdbc:pando:" + dir.resolve("data") + "?found=true&listen=127.0.0.1:0");
         member = PandoDriver.start(source.getUrl(), Raft.options());
         db = source.getConnection();
     }

@@ -50,7 +50,7 @@ final class DeclaredCommandsTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws SQLException {
-        url = "jdbc:pando:" + dir + "?lease=10m&foreign_keys=true";
+        url = "jdbc:pando:" + dir + "?lease=10m&foreign_keys=true&found=true&listen=127.0.0.1:0";
         try (Connection first = DriverManager.getConnection(url)) {
             rows(
                     first,

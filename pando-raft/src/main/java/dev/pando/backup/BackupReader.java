@@ -153,6 +153,11 @@ public final class BackupReader implements ContentReader {
         adopt(snapshot.configuration().configuration());
     }
 
+    /** Returns the cluster from which the backup was taken. */
+    public ClusterId cluster() {
+        return cluster;
+    }
+
     /** Returns the log prefix that the backup's snapshot covers; {@link SnapshotPoint#NONE} if it has no snapshot. */
     @Override
     public SnapshotPoint snapshot() {

@@ -5,6 +5,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.testkit.inprocess.InProcessNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,7 +80,8 @@ public final class TestCluster implements AutoCloseable {
         }
         TestCluster cluster = new TestCluster(options, createDirectory());
         try {
-            cluster.processes.add(cluster.launch(0, options, placed -> placed.start(address(0))));
+            cluster.processes.add(
+                    cluster.launch(0, options, placed -> MemberLauncher.startOnNewNetwork(placed, address(0))));
             for (int i = 1; i < size; i++) {
                 cluster.addMember();
             }

@@ -9,6 +9,7 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
+import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.offline.OfflineBackup;
 import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.testkit.inprocess.InProcessNetwork;
@@ -51,6 +52,11 @@ final class WitnessRecoveryTest {
         members.forEach(Member::close);
     }
 
+    /** Skips the wait for a running cluster, which the long election timeout would prolong. */
+    private Member bootstrapOnA(String directory, RaftOptions options) {
+        return MemberLauncher.startOnNewNetwork(optionsOn("a", directory, options), "a:1");
+    }
+
     private RaftOptions optionsOn(String host, String directory, RaftOptions options) {
         return options.dataDir(root.resolve(directory)).advertise(host + ":1").transport(() -> network.transport(host));
     }
@@ -62,7 +68,7 @@ final class WitnessRecoveryTest {
 
     /** Leaves the witness with a snapshot of the sum 3, and with a command that adds 4. */
     private void runAndStop(Sums sums) {
-        Member first = closeLater(optionsOn("a", "a", sums.options()).start("a:1"));
+        Member first = closeLater(bootstrapOnA("a", sums.options()));
         first.machine(Sums.TYPE).submit(3L);
         first.compactAsync().join();
         Member second = closeLater(optionsOn("b", "b", sums.options()).join("b:1", "a:1"));
@@ -145,7 +151,7 @@ final class WitnessRecoveryTest {
     @Test
     void aMemberThatJoinsARecoveredWitnessReplaysNoCompactedEntry() {
         RaftOptions full = Sums.IN_MEMORY.options();
-        Member first = closeLater(optionsOn("a", "a", full).start("a:1"));
+        Member first = closeLater(bootstrapOnA("a", full));
         Member witness = closeLater(optionsOn("w", "w", WITNESS).join("w:1", "a:1"));
         first.machine(Sums.TYPE).submit(3L);
         long snapshotIndex = first.compactAsync().join().snapshotIndex();
@@ -165,7 +171,7 @@ final class WitnessRecoveryTest {
 
     @Test
     void aJoinThatLackedTheWitnessOptionSucceedsOnceCorrected() {
-        Member first = closeLater(optionsOn("a", "a", Sums.IN_MEMORY.options()).start("a:1"));
+        Member first = closeLater(bootstrapOnA("a", Sums.IN_MEMORY.options()));
         first.machine(Sums.TYPE).submit(3L);
         assertThatThrownBy(() -> closeLater(optionsOn("w", "w", Sums.BASE).join("w:1", "a:1")))
                 .hasMessageContaining("--witness");
@@ -178,7 +184,7 @@ final class WitnessRecoveryTest {
 
     @Test
     void dataThatWasMovedIntoTheDataDirectoryIsNamed() {
-        optionsOn("a", "a/moved", Sums.BASE).start("a:1").close();
+        bootstrapOnA("a/moved", Sums.BASE).close();
 
         assertThatThrownBy(() -> closeLater(optionsOn("a", "a", Sums.BASE).start("a:1")))
                 .hasMessageContaining("subdirectory 'moved'");

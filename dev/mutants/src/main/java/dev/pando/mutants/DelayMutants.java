@@ -88,10 +88,7 @@ final class DelayMutants {
             Mutant.of(
                     "delay-bootstrap-precedes-a-redial",
                     "Empty peers bootstrap before a member of their old cluster could dial them.",
-                    RAFT.edit(
-                            "runtime/bootstrap/PeerDiscovery",
-                            "REDIAL_ELECTION_TIMEOUTS = 2.5",
-                            "REDIAL_ELECTION_TIMEOUTS = 1")),
+                    RAFT.edit("runtime/peer/Redial", "ELECTION_TIMEOUTS = 2.5", "ELECTION_TIMEOUTS = 1")),
             Mutant.of(
                     "delay-read-lease-lasts-a-tick-longer",
                     "A read lease ignores that a follower's first tick may come at once.",

@@ -31,6 +31,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     private final EventLoop loop;
     private final NodeConfig config;
     private final BootstrapPlan plan;
+    private final @Nullable InitialFile file;
     private final String address;
     private final long incarnation;
     private final @Nullable Path otherData;
@@ -50,6 +51,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
             EventLoop loop,
             NodeConfig config,
             BootstrapPlan plan,
+            @Nullable InitialFile file,
             String address,
             long incarnation,
             @Nullable Path otherData,
@@ -61,6 +63,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         this.loop = loop;
         this.config = config;
         this.plan = plan;
+        this.file = file;
         this.address = address;
         this.incarnation = incarnation;
     }
@@ -149,7 +152,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     @Override
     public void received(Connection from, long group, Packet packet) {
         if (packet instanceof Packet.Status status) {
-            String detail = plan.describe(address);
+            String detail = plan.describe(address) + PeerFiles.describe(file);
             from.send(group, Rejections.response(status.requestId(), Packet.Refusal.Code.NO_LEADER, detail));
         } else {
             from.close();

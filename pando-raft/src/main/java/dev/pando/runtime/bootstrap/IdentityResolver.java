@@ -8,6 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.Quarantines;
@@ -142,13 +143,19 @@ final class IdentityResolver {
                         + ": nothing to resume. Check that the right disk is mounted. Use start to"
                         + " create a new cluster, or join to enter an existing one.");
             case START ->
-                new Identity(id, environment.newCluster(), Identity.State.FOUNDING, advertised, Admission.NONE)
+                new Identity(id, newCluster(), Identity.State.FOUNDING, advertised, Admission.NONE)
                         .withLoneSeed(options.peers().size() > 1);
             // After a crash, the others may have the first entry while this member lacks it, so it can only join.
             case JOIN, START_TOGETHER ->
                 new Identity(
                         id, environment.cluster(), Identity.State.JOINING, advertised, admission(via, Admission.NONE));
         };
+    }
+
+    private ClusterId newCluster() {
+        ClusterId id = environment.newCluster();
+        boolean isChosenByHost = environment.groupName() != null;
+        return isChosenByHost ? id : ClusterOrigins.bootstrapped(id, options.peers());
     }
 
     /** Keeps the options of the earlier join attempt unless the current options override them. */

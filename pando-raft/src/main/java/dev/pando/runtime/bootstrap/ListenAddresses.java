@@ -26,7 +26,7 @@ public final class ListenAddresses {
      */
     public static String toBind(String listen, RaftOptions options) throws IOException {
         Address address = parse(listen);
-        if (options.transport() != null) {
+        if (options.transport() != null || listen.equals(NoNetwork.ADDRESS)) {
             return address.toString();
         }
         if (address.host().isEmpty()) {

@@ -15,7 +15,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
-import dev.pando.internal.descent.RestoredIds;
+import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.catalog.StartupCheck;
@@ -36,6 +36,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.membership.DuplicateMemberCheck;
 import dev.pando.runtime.node.ConnectionAcceptor;
 import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.peer.Redial;
 import dev.pando.runtime.recovery.FirstStartCheck;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.runtime.statemachine.StateMachineRunner;
@@ -152,11 +153,11 @@ public final class MemberBootstrap {
      * Finds out how a member with {@link RaftOptions#peers} must start, without waiting. The member's port and data
      * directory stay in use until {@link #release} is called.
      *
-     * @param restores whether the member would bootstrap from a backup
+     * @param file the file from which the member would bootstrap, if any
      * @param otherData another peer's data directory that this process may have been meant to use. It then only joins
      * @return completes with {@link Intent#RESUME} at once if the member has data; otherwise see {@link PeerDiscovery}
      */
-    public CompletableFuture<Discovered> discover(String listen, boolean restores, @Nullable Path otherData) {
+    public CompletableFuture<Discovered> discover(String listen, @Nullable InitialFile file, @Nullable Path otherData) {
         return releasingOnFailure(() -> {
             CompletableFuture<Discovered> decision = new CompletableFuture<>();
             EventLoop loop = environment.loop(LoopKind.DISK, "pando-discovery", decision::completeExceptionally);
@@ -170,7 +171,8 @@ public final class MemberBootstrap {
                     environment.transport(),
                     config,
                     log,
-                    BootstrapPlan.of(config, restores),
+                    file,
+                    new PeerOverlap(options.peers(), address),
                     address,
                     otherData,
                     environment.access(options)::status,
@@ -180,6 +182,9 @@ public final class MemberBootstrap {
             DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             if (directory.identity().isPresent()) {
+                if (file != null) {
+                    file.checkStored(directory.identity().get(), directory.path());
+                }
                 decision.complete(new Discovered(Intent.RESUME, PeerList.others(options.peers(), address)));
             } else {
                 loop.execute(discovery::start);
@@ -187,6 +192,30 @@ public final class MemberBootstrap {
                         options, environment.rehearsalThreads(), loop, decision::isCompletedExceptionally);
             }
             return decision;
+        });
+    }
+
+    /**
+     * Listens for as long as a running cluster needs to dial a member that it has lost. Use it before bootstrapping in
+     * an empty directory. Does not block, and writes nothing. The port stays in use until {@link #release} is called.
+     *
+     * @return completes once no cluster has dialled in that time; otherwise see {@link AddressWatch}
+     */
+    public CompletableFuture<Void> watchAddress(String listen) {
+        return releasingOnFailure(() -> {
+            CompletableFuture<Void> unclaimed = new CompletableFuture<>();
+            EventLoop loop = environment.loop(LoopKind.DISK, "pando-discovery", unclaimed::completeExceptionally);
+            cleanup.push(loop::close);
+            AccessLifecycle.refreshDuringStart(loop, options, environment);
+            int port = ListenAddresses.parse(listen).port();
+            String address = ListenAddresses.toAdvertise(listen, port, options);
+            Transport.Listening listening = bind(listen, new AddressWatch(address, dataDir(() -> port), unclaimed));
+            cleanup.push(listening::close);
+            long waitNanos = Redial.listenNanos(options.electionTimeoutMs(), environment.isLoopback(address));
+            loop.schedule(waitNanos, () -> unclaimed.complete(null));
+            FailoverRehearsal.schedule(
+                    options, environment.rehearsalThreads(), loop, unclaimed::isCompletedExceptionally);
+            return unclaimed;
         });
     }
 
@@ -377,7 +406,8 @@ public final class MemberBootstrap {
             try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
                 policy.checkRestore(backup.name(), restorer.summary(), options);
                 if (environment.groupName() == null) { // a host has chosen the id of its group
-                    cluster = RestoredIds.of(cluster, restorer.summary().cluster());
+                    cluster =
+                            ClusterOrigins.restored(cluster, restorer.summary().cluster());
                 }
                 Advance advance = new Advance(advanceBy, environment.wallClockMs(loops.preallocator));
                 restorer.checkVersions(options)

@@ -30,10 +30,12 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.storage.Disk;
+import dev.pando.storage.directory.DataDirectory;
 import dev.pando.transport.Address;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -77,7 +79,57 @@ public final class MemberLauncher implements AutoCloseable {
             requireValidAddress(via);
         }
         try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
+            if (intent == MemberBootstrap.Intent.START) {
+                launcher.yieldToRunningCluster();
+            }
             return launcher.start(intent, via, Timeouts.toMillis(options.joinTimeout()));
+        }
+    }
+
+    /** Like {@link RaftOptions#start}, on a network that the caller has just created, where no cluster runs. */
+    public static Member startOnNewNetwork(RaftOptions options, String listen) {
+        try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
+            return launcher.start(MemberBootstrap.Intent.START, List.of(), Timeouts.toMillis(options.joinTimeout()));
+        }
+    }
+
+    /** Fails if the member would bootstrap at an address that a running cluster lists. None lists a port of 0. */
+    private void yieldToRunningCluster() {
+        WitnessChecks.checkBootstrap(options);
+        int port = ListenAddresses.parse(listen).port();
+        if (port != 0 && !holdsMember(port)) {
+            awaitPhase(bootstrap -> bootstrap.watchAddress(listen));
+        }
+    }
+
+    private boolean holdsMember(int port) {
+        Path directory = Objects.requireNonNullElse(options.dataDir(), MemberBootstrap.defaultDataDir(port));
+        try {
+            return DataDirectory.holdsMember(disk(options), directory);
+        } catch (IOException e) {
+            return false; // the directory is missing, or opening it will report the cause
+        }
+    }
+
+    /** Runs a phase that precedes the member, and waits for its result without a timeout. */
+    <T> T awaitPhase(Function<MemberBootstrap, CompletableFuture<T>> begin) {
+        Interrupts.check("the member was started");
+        MemberBootstrap bootstrap = nextPhase();
+        CompletableFuture<T> result;
+        try {
+            result = begin.apply(bootstrap);
+        } catch (RaftException e) {
+            throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
+        }
+        try {
+            return Futures.await(
+                    watch.guard(result),
+                    Long.MAX_VALUE,
+                    () -> new StartException("The peers did not respond."),
+                    MemberLauncher::interrupted);
+        } finally {
+            result.cancel(false);
+            bootstrap.release();
         }
     }
 
@@ -112,6 +164,7 @@ public final class MemberLauncher implements AutoCloseable {
     public static Member restore(RaftOptions options, String listen, Path backup, long advanceBy) {
         Advance.check(advanceBy);
         try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
+            launcher.yieldToRunningCluster();
             return launcher.restore(backup, advanceBy);
         }
     }
@@ -176,7 +229,7 @@ public final class MemberLauncher implements AutoCloseable {
     }
 
     /** Returns the bootstrap for the next phase of this start. All phases share one transport and port. */
-    MemberBootstrap nextPhase() {
+    private MemberBootstrap nextPhase() {
         ThreadFactory threads = watch.watching(threads(options));
         if (transport == null) {
             access = AccessLifecycle.open(options, new AuditLog());
@@ -184,10 +237,6 @@ public final class MemberLauncher implements AutoCloseable {
         }
         return new MemberBootstrap(
                 new SystemEnvironment(threads, disk(options), transport, access, watch::report), options);
-    }
-
-    StartWatch watch() {
-        return watch;
     }
 
     /** Leaves the port to the member, or frees it if none is running. */
@@ -275,6 +324,9 @@ public final class MemberLauncher implements AutoCloseable {
     }
 
     private static Transport transport(RaftOptions options, String listen, ThreadFactory threads) {
+        if (listen.equals(NoNetwork.ADDRESS)) {
+            return new NoNetwork();
+        }
         String advertised = ListenAddresses.toAdvertise(listen, 0, options);
         Supplier<? extends Transport> custom = options.transport();
         if (custom != null) {

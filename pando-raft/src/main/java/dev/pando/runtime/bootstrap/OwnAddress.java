@@ -2,10 +2,10 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.internal.argument.Loopback;
 import dev.pando.transport.Address;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param advertised the address at which the other members reach this one
  */
 record OwnAddress(String listen, String advertised) {
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|::1");
 
     /**
      * Returns the places to try, in order. Queries DNS.
@@ -53,9 +52,8 @@ record OwnAddress(String listen, String advertised) {
 
     /** Listens on all interfaces if that is allowed, because a host's own name often resolves to loopback there. */
     private static OwnAddress of(Address own, @Nullable String listen, RaftOptions options) {
-        boolean isAnyInterface = ListenAddresses.mayBeAny(options)
-                && options.transport() == null
-                && !LOOPBACK.matcher(own.host()).matches();
+        boolean isAnyInterface =
+                ListenAddresses.mayBeAny(options) && options.transport() == null && !Loopback.is(own.toString());
         String chosen = listen != null ? listen : isAnyInterface ? ":" + own.port() : own.toString();
         return new OwnAddress(chosen, own.toString());
     }

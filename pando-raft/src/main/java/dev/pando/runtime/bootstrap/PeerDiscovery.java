@@ -3,7 +3,9 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.AccessStatus;
 import dev.pando.JoinException;
 import dev.pando.Raft;
+import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.StartException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.internal.UnknownAddress;
@@ -15,6 +17,7 @@ import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.PolicyRequirement;
+import dev.pando.runtime.peer.Redial;
 import dev.pando.runtime.peer.StatusProbe;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
@@ -49,16 +52,13 @@ import org.slf4j.event.Level;
  *
  * <p>A cluster may also live on in unlisted members. They are polled too, once they dial this member or appear in a
  * status. Every peer must have been empty for long enough to be dialled before the cluster is bootstrapped.
+ *
+ * <p>The member joins only a cluster that {@linkplain PeerOverlap its list means}, and that does not contradict its
+ * {@link InitialFile}.
  */
 public final class PeerDiscovery {
     /** A follower may take one election timeout to find that its leader does not respond. */
     private static final int PROBE_ELECTION_TIMEOUTS = 3;
-
-    /**
-     * A member backs off for at most one election timeout, and every other attempt goes to the peer's own address. The
-     * remaining half is for the connections.
-     */
-    private static final double REDIAL_ELECTION_TIMEOUTS = 2.5;
 
     private static final int MAX_UNLISTED = 100;
     private static final long MIN_PROBE_NANOS = Duration.ofSeconds(3).toNanos();
@@ -75,6 +75,12 @@ public final class PeerDiscovery {
     private final NodeConfig config;
     private final MemberLogger log;
     private final BootstrapPlan plan;
+    private final @Nullable InitialFile file;
+    private final PeerFiles files;
+
+    /** Null for a host, whose list need not name the members of the fleet's metadata group. */
+    private final @Nullable PeerOverlap overlap;
+
     private final String address;
     private final long incarnation;
     private final List<String> others;
@@ -107,6 +113,12 @@ public final class PeerDiscovery {
     /** The latest probe of each address. */
     private final SortedMap<String, StatusProbe> probes = new TreeMap<>();
 
+    /** Explains a running cluster that this member does not join, by the address that last reported it. */
+    private final SortedMap<String, String> unrelated = new TreeMap<>();
+
+    /** Why the start is about to fail; null if it is not. */
+    private @Nullable StartException refusal;
+
     private boolean isStarted;
 
     /** Whether this member has listened for {@link #redialNanos}. */
@@ -125,7 +137,8 @@ public final class PeerDiscovery {
             Transport transport,
             NodeConfig config,
             MemberLogger log,
-            BootstrapPlan plan,
+            @Nullable InitialFile file,
+            @Nullable PeerOverlap overlap,
             String address,
             @Nullable Path otherData,
             Supplier<AccessStatus> access,
@@ -136,7 +149,10 @@ public final class PeerDiscovery {
         this.transport = transport;
         this.config = config;
         this.log = log;
-        this.plan = plan;
+        this.plan = BootstrapPlan.of(config, file != null);
+        this.file = file;
+        this.files = new PeerFiles(file);
+        this.overlap = overlap;
         this.address = address;
         this.decision = decision;
         this.incarnation = environment.random();
@@ -146,6 +162,7 @@ public final class PeerDiscovery {
                 loop,
                 config,
                 plan,
+                file,
                 address,
                 incarnation,
                 otherData,
@@ -171,7 +188,8 @@ public final class PeerDiscovery {
                 channels,
                 config,
                 new MemberLogger(GroupNames.METADATA, environment.isSilent()),
-                BootstrapPlan.of(config, false),
+                /* file= */ null,
+                /* overlap= */ null,
                 address,
                 null,
                 () -> AccessStatus.OFF, // the hosts have compared their policies already
@@ -204,7 +222,7 @@ public final class PeerDiscovery {
 
     /** The time within which a running member dials a peer that it has lost. */
     private long redialNanos() {
-        return (long) (REDIAL_ELECTION_TIMEOUTS * config.options().electionTimeoutMs() * 1_000_000);
+        return Redial.listenNanos(config.options().electionTimeoutMs(), /* isLoopback= */ false);
     }
 
     private void learn(String member, ClusterId cluster) {
@@ -236,6 +254,7 @@ public final class PeerDiscovery {
         long timeoutNanos = Math.max(MIN_PROBE_NANOS, PROBE_ELECTION_TIMEOUTS * config.electionTimeoutNanos());
         probes.put(peer, new StatusProbe(loop, transport, peer, incarnation, timeoutNanos, result -> {
             Packet.StatusReply status = result.status();
+            unrelated.remove(peer);
             if (others.contains(peer)) {
                 boolean wasEmpty = !obstacles.containsKey(peer);
                 listedResponded(peer, requestedAt, hasPeerListened, result);
@@ -253,7 +272,7 @@ public final class PeerDiscovery {
                 return;
             }
             if (status != null) {
-                follow(peer, status);
+                follow(peer, status, Objects.requireNonNull(result.welcome()).descent());
             }
             decideOrWait();
             loop.schedule(Math.min(backoff.nextDelayNanos(), nanosLeftToListen(peer)), () -> poll(peer, backoff));
@@ -281,6 +300,7 @@ public final class PeerDiscovery {
         } else {
             witnesses.remove(peer);
         }
+        files.responded(peer, result.detail());
         if (welcome != null && (isWitness || welcome.member().equals(plan.emptyId(peer)))) {
             if (emptyPeers.respondedEmpty(peer, welcome.incarnation(), requestedAt)) {
                 listeningUntilNanos.put(peer, loop.nanoTime() + redialNanos());
@@ -296,23 +316,52 @@ public final class PeerDiscovery {
     }
 
     /** Joins the cluster that a status describes, or else looks for its leader among its other members. */
-    private void follow(String source, Packet.StatusReply status) {
+    private void follow(String source, Packet.StatusReply status, Descent descent) {
         List<String> members =
                 status.members().stream().map(Packet.MemberStatus::address).toList();
         if (!hasLiveLeader(status) || !(others.contains(source) || mayJoinThroughUnlisted(status.cluster()))) {
             members.forEach(member -> learn(member, status.cluster()));
             return;
         }
+        if (overlap != null && !overlap.isMeant(status, descent, holdersOf(status))) {
+            avoid(source, status, overlap.explain(status));
+            return;
+        }
+        String contradiction = file == null ? null : file.contradiction(status.cluster(), descent);
+        if (contradiction != null) {
+            fail(new JoinException("This member did not join " + source + ", which belongs to " + contradiction
+                    + " To start from the file, stop that cluster and move its data away. To join it, remove the"
+                    + " option that names the file."));
+            return;
+        }
         log.info("This member has no data, and joins cluster {} through {}.", status.cluster(), source);
         Set<String> via = new LinkedHashSet<>(List.of(source));
         via.addAll(others);
         members.stream().filter(this::isUnlisted).forEach(via::add);
-        unlistedDescents.forEach((member, descent) -> {
-            if (descent.includes(status.cluster())) {
+        unlistedDescents.forEach((member, other) -> {
+            if (other.includes(status.cluster())) {
                 via.add(member); // the join then chooses this successor
             }
         });
         decide(Intent.JOIN, List.copyOf(via));
+    }
+
+    /** Returns the listed peers that belong to the cluster that a status describes. */
+    private Set<String> holdersOf(Packet.StatusReply status) {
+        return others.stream()
+                .filter(peer -> status.cluster().equals(listedClusters.get(peer)))
+                .collect(Collectors.toSet());
+    }
+
+    /** Stays out of a cluster. The start fails once no listed peer can lead to the right cluster any more. */
+    private void avoid(String source, Packet.StatusReply status, String explanation) {
+        unrelated.put(source, explanation);
+        Set<String> holders = holdersOf(status);
+        boolean haveAllResponded =
+                others.stream().allMatch(peer -> holders.contains(peer) || !obstacles.containsKey(peer));
+        if (haveAllResponded && hasListened) {
+            refuse(new StartException("The member at " + address + " has no data, and did not start. " + explanation));
+        }
     }
 
     /** A member that never campaigns, such as a read replica, keeps naming its last leader after that one is lost. */
@@ -338,10 +387,17 @@ public final class PeerDiscovery {
             return status.configurationIndex() == 0
                     ? "It has begun to form or join a cluster. If no member of that cluster is left, move its data"
                             + " directory away."
-                    : "It has data of cluster " + status.cluster() + ", which has no leader. Start more of that"
-                            + " cluster's members; if most are lost, recover the cluster (pando recover).";
+                    : describeData(status);
         }
-        return plan.explainDifference(peer, result.detail());
+        return plan.explainDifference(peer, PeerFiles.planIn(result.detail()));
+    }
+
+    private static String describeData(Packet.StatusReply status) {
+        String data = "It has data of cluster " + status.cluster();
+        return hasLiveLeader(status)
+                ? data + "."
+                : data + ", which has no leader. Start more of that cluster's members; if most are lost, recover the"
+                        + " cluster (pando recover).";
     }
 
     private void decideOrWait() {
@@ -350,19 +406,36 @@ public final class PeerDiscovery {
         }
         boolean haveAllListened = hasListened && listeningUntilNanos.isEmpty();
         boolean isFirst = address.equalsIgnoreCase(firstFullPeer());
-        if (isFirst && haveAllListened && emptyPeers.wereAllEmptyAtOnce() && acceptor.describeClaim() == null) {
+        boolean isNew = haveAllListened && emptyPeers.wereAllEmptyAtOnce() && acceptor.describeClaim() == null;
+        StartException ofFiles = isNew ? files.refusal() : null;
+        if (ofFiles != null) {
+            refuse(ofFiles);
+        }
+        if (isFirst && isNew && refusal == null) {
             bootstrap();
         } else {
             acceptor.setWaitingFor(explanation());
         }
     }
 
+    /** Fails the start after a delay, in which the other peers can still poll this one and find the same mistake. */
+    private void refuse(StartException reason) {
+        if (refusal == null) {
+            refusal = reason;
+            loop.schedule(others.isEmpty() ? 0 : 2 * MAX_BACKOFF.toNanos(), () -> fail(reason));
+        }
+    }
+
+    private void fail(RaftException reason) {
+        stop();
+        decision.completeExceptionally(reason);
+    }
+
     /** The other peers check their access policies when they join, which this member never does. */
     private void bootstrap() {
         boolean doAllEnforce = !others.isEmpty() && enforcing.containsAll(others);
         if (doAllEnforce && PolicyRequirement.isOmitted(access.get(), config.options())) {
-            stop();
-            decision.completeExceptionally(new JoinException(
+            fail(new JoinException(
                     "This server has no access policy, but all its peers enforce one. " + PolicyRequirement.REMEDY));
             return;
         }
@@ -392,6 +465,13 @@ public final class PeerDiscovery {
     }
 
     private String explanation() {
+        if (refusal != null) {
+            return String.valueOf(refusal.getMessage());
+        }
+        return unrelated.isEmpty() ? explainWait() : unrelated.get(unrelated.firstKey()) + " " + explainWait();
+    }
+
+    private String explainWait() {
         String claimed = acceptor.describeClaim();
         if (claimed == null && firstFullPeer() == null) {
             return "All peers are witnesses, which cannot bootstrap a cluster. List the full members too.";

@@ -2,24 +2,20 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.InvalidDataException;
 import dev.pando.Member;
-import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.backup.InitialData;
+import dev.pando.backup.UsedFiles;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.PeerList;
-import dev.pando.internal.call.Futures;
-import dev.pando.internal.call.Interrupts;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.MemberLogger;
-import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class PeerLauncher {
     private PeerLauncher() {}
 
-    /** The backup to bootstrap from, and the number of indexes to skip after it. */
-    public record Restore(Path backup, long advanceBy) {
-        public Restore {
-            Objects.requireNonNull(backup, "backup");
-            Advance.check(advanceBy);
-        }
-    }
-
-    public static Member run(RaftOptions options, @Nullable String listen, @Nullable Restore restore) {
+    /** @param restore the file to bootstrap from, if any */
+    public static Member run(RaftOptions options, @Nullable String listen, @Nullable InitialData restore) {
         if (restore != null) {
             WitnessChecks.checkBootstrap(options);
         }
@@ -89,56 +78,40 @@ public final class PeerLauncher {
     }
 
     private static Member runAt(
-            OwnAddress own, RaftOptions options, @Nullable Restore restore, @Nullable Path otherData) {
+            OwnAddress own, RaftOptions options, @Nullable InitialData restore, @Nullable Path otherData) {
         List<String> others = PeerList.others(options.peers(), own.advertised());
         if (options.isReadReplica() && others.size() < options.peers().size()) {
             throw new StartException("The read replica at " + own.advertised() + " is listed among the peers, which"
                     + " are the voters. Remove it from the list, and give its address with advertise() (--advertise).");
         }
+        InitialFile file = restore == null ? null : InitialFile.of(restore);
         try (MemberLauncher launcher = new MemberLauncher(options, own.listen())) {
-            return start(launcher, discover(launcher, own.listen(), restore != null, otherData), restore);
+            Discovered discovered = launcher.awaitPhase(bootstrap -> bootstrap.discover(own.listen(), file, otherData));
+            Member member = start(launcher, discovered, restore);
+            if (restore != null && !options.isEphemeral()) {
+                UsedFiles.record(restore, member);
+            }
+            return member;
         }
     }
 
-    private static Member start(MemberLauncher launcher, Discovered discovered, @Nullable Restore restore) {
+    private static Member start(MemberLauncher launcher, Discovered discovered, @Nullable InitialData restore) {
         Intent intent = discovered.intent();
+        MemberLogger log = new MemberLogger(NodeConfig.GROUP);
         if (restore != null && intent == Intent.START) {
-            MemberLogger log = new MemberLogger(NodeConfig.GROUP);
-            log.info("Verifying and restoring the backup {}.", restore.backup());
+            UsedFiles.checkUnused(restore);
+            log.info("Verifying and restoring the backup {}.", restore.file());
             Member restored = launcher.restore(restore.backup(), restore.advanceBy());
             log.setMember(restored.self().id());
-            log.info("The backup {} is restored.", restore.backup());
+            log.info("The backup {} is restored.", restore.file());
             return restored;
         }
         if (restore != null && intent == Intent.RESUME) {
-            new MemberLogger(NodeConfig.GROUP)
-                    .warn(
-                            "The backup {} is not restored, because this member has data. To restore it, move the"
-                                    + " data directories of all peers away. They may hold later writes than the backup.",
-                            restore.backup());
+            log.warn(
+                    "The backup {} is not restored, because this member has data. To restore it, move the data"
+                            + " directories of all peers away. They may hold later writes than the backup.",
+                    restore.file());
         }
         return launcher.start(discovered.startIntent(), discovered.via(), Long.MAX_VALUE);
-    }
-
-    private static Discovered discover(
-            MemberLauncher launcher, String listen, boolean restores, @Nullable Path otherData) {
-        Interrupts.check("the member was started");
-        MemberBootstrap bootstrap = launcher.nextPhase();
-        CompletableFuture<Discovered> decision;
-        try {
-            decision = bootstrap.discover(listen, restores, otherData);
-        } catch (RaftException e) {
-            throw Thread.currentThread().isInterrupted() ? MemberLauncher.interrupted(e) : e;
-        }
-        try {
-            return Futures.await(
-                    launcher.watch().guard(decision),
-                    Long.MAX_VALUE,
-                    () -> new StartException("The peers did not respond."),
-                    MemberLauncher::interrupted);
-        } finally {
-            decision.cancel(false);
-            bootstrap.release();
-        }
     }
 }

@@ -114,6 +114,11 @@ public interface Environment extends AutoCloseable {
 
     Transport transport();
 
+    /** Whether a member at this address uses the loopback interface. False for simulated members and replicas. */
+    default boolean isLoopback(String address) {
+        return false;
+    }
+
     /** The Raft core's limits. The tick length and the election timeout come from the member's options instead. */
     default CoreOptions bounds() {
         return CoreOptions.DEFAULT;

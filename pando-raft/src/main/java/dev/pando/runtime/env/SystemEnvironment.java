@@ -2,6 +2,7 @@ package dev.pando.runtime.env;
 
 import dev.pando.RaftOptions;
 import dev.pando.access.AccessControl;
+import dev.pando.internal.argument.Loopback;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.storage.Disk;
@@ -115,6 +116,11 @@ public final class SystemEnvironment implements Environment {
     @Override
     public Transport transport() {
         return transport;
+    }
+
+    @Override
+    public boolean isLoopback(String address) {
+        return Loopback.is(address);
     }
 
     @Override

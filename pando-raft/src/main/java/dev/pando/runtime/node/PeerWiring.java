@@ -10,7 +10,9 @@ import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Quarantines;
+import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.Redial;
 import dev.pando.status.PeerReport;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -44,7 +46,9 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
 
     @Override
     public Backoff newBackoff() {
-        return resources.backoff();
+        Environment environment = resources.environment();
+        boolean isLoopback = environment.isLoopback(node.advertised());
+        return Redial.backoff(node.config().options().electionTimeoutMs(), isLoopback, environment.random());
     }
 
     @Override

@@ -19,8 +19,8 @@ final class EmptyPeerAcceptorTest {
     private final BootstrapPlan plan = BootstrapPlan.of(config, false);
 
     private Verdict greet(Hello hello, Path otherData) {
-        EmptyPeerAcceptor acceptor =
-                new EmptyPeerAcceptor(null, config, plan, "a:1", 1, otherData, () -> AccessStatus.OFF, member -> {});
+        EmptyPeerAcceptor acceptor = new EmptyPeerAcceptor(
+                null, config, plan, null, "a:1", 1, otherData, () -> AccessStatus.OFF, member -> {});
         acceptor.setWaitingFor("It waits for b:1.");
         return acceptor.greet(hello);
     }

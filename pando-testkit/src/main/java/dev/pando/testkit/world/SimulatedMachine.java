@@ -344,12 +344,23 @@ public final class SimulatedMachine {
      * @param failed called with the exception that prevented the start
      */
     public void run(Consumer<RaftException> failed) {
+        decideAndStart(bootstrap -> bootstrap.discover(address(), null, null), failed);
+    }
+
+    /** Starts a member as {@link RaftOptions#start} does on an empty directory, with its wait for a running cluster. */
+    public void bootstrap(Consumer<RaftException> failed) {
+        Discovered alone = new Discovered(MemberBootstrap.Intent.START, List.of());
+        decideAndStart(bootstrap -> bootstrap.watchAddress(address()).thenApply(unclaimed -> alone), failed);
+    }
+
+    private void decideAndStart(
+            Function<MemberBootstrap, CompletableFuture<Discovered>> decide, Consumer<RaftException> failed) {
         SimulatedProcess begun = begin(CoreObserver.NONE);
         begun.setStartupOnly();
         RaftOptions options = options(Admission.NONE);
         CompletableFuture<Discovered> decision;
         try {
-            decision = new MemberBootstrap(begun, options).discover(address(), false, null);
+            decision = decide.apply(new MemberBootstrap(begun, options));
         } catch (RaftException e) {
             decision = CompletableFuture.failedFuture(e);
         }

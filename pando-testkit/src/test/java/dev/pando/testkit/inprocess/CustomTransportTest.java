@@ -108,7 +108,7 @@ final class CustomTransportTest {
     @Test
     void aTransportThatFailsToCloseDoesNotKeepTheDataDirectoryLocked() {
         failsToClose = true;
-        on("a").start("a:1").close();
+        on("a").start("a:0").close();
         failsToClose = false;
         try (Member resumed = on("a").resume("a:1")) {
             assertThat(resumed.self().address()).isEqualTo("a:1");

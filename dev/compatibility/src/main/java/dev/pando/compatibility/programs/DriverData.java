@@ -25,6 +25,9 @@ public final class DriverData {
     /** The lease is short, because a reader may have to wait for it. */
     private static final String OPTIONS = "?foreign_keys=true&lease=1s&busy_timeout=" + StoredData.TIMEOUT.toMillis();
 
+    /** A backup needs a client. */
+    private static final String WITH_PORT = "&found=true&listen=" + StoredData.LISTEN;
+
     private final String url;
     private final RecipeSample agenda;
     private final Member member;
@@ -41,7 +44,7 @@ public final class DriverData {
         Path backup = directory.resolve("backup");
         DriverData data = action.equals("restore")
                 ? new DriverData(directory.resolve("restored"), "&restore=" + backup)
-                : new DriverData(StoredData.dataDirectory(directory), "");
+                : new DriverData(StoredData.dataDirectory(directory), action.equals("write") ? WITH_PORT : "");
         switch (action) {
             case "write" -> {
                 List<String> acknowledged = data.write(/* takesCheckpoints= */ true);

@@ -4,57 +4,131 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
+import dev.pando.backup.InitialData;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.PlainFiles;
+import dev.pando.sqlite.internal.files.DatabaseFiles;
+import dev.pando.storage.PrivateFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Turns an application's SQLite file into a backup, from which a new cluster starts. The temporary files are in a
- * directory beside that file. One thread uses it.
+ * Turns an application's SQLite file into a backup, from which a new cluster starts. The backup's cluster id is the
+ * file's {@link PageHash}, which the new cluster therefore records. The temporary files are in a directory beside that
+ * file. One thread uses it.
  */
-final class DatabaseImport implements AutoCloseable {
+final class DatabaseImport implements InitialData, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(DatabaseImport.class);
+
     private final Path source;
+    private final RaftOptions options;
     private final Path scratch;
 
-    /** @throws IllegalArgumentException if the file does not exist */
-    DatabaseImport(Path source, Path dataDirectory) {
+    /** Null if the file could not be read. */
+    private @Nullable ClusterId hash;
+
+    DatabaseImport(Path source, RaftOptions options) {
+        this.source = source;
+        this.options = options;
+        // Each member has its own name, so that it finds what a killed import has left.
+        String directory = String.valueOf(options.dataDir());
+        this.scratch = source.resolveSibling("pando-import-" + UUID.nameUUIDFromBytes(directory.getBytes(UTF_8)));
+    }
+
+    /** @throws IllegalArgumentException if the file is not a database with tables */
+    void read() {
         if (!Files.isRegularFile(source)) {
             throw new IllegalArgumentException("The option import names " + source + ", which is not a file.");
         }
-        this.source = source;
-        // Each member has its own name, so that it finds what a killed import has left.
-        this.scratch = source.resolveSibling("pando-import-"
-                + UUID.nameUUIDFromBytes(dataDirectory.toString().getBytes(UTF_8)));
         try {
-            if (Files.exists(scratch)) {
-                PlainFiles.deleteQuietly(scratch);
-            }
-            Files.createDirectory(scratch);
-        } catch (IOException e) {
-            throw new UncheckedIOException("The import needs to write temporary files beside " + source + ".", e);
+            hash = hashOfCommitted();
+        } catch (IOException | SQLException e) {
+            throw failure(e);
         }
     }
 
+    /** Reads the file for a member that has data, and so needs the file only for a comparison. */
+    void readIfPossible() {
+        try {
+            read();
+        } catch (IllegalArgumentException e) {
+            log.debug("Could not compare {} with the member's data.", source, e);
+        }
+    }
+
+    private ClusterId hashOfCommitted() throws IOException, SQLException {
+        Path real = source.toRealPath();
+        boolean hasLog = Stream.of("-wal", "-journal")
+                .anyMatch(suffix -> Path.of(real + suffix).toFile().length() > 0);
+        if (!hasLog) {
+            return PageHash.of(source);
+        }
+        try {
+            return PageHash.of(copy().resolve(DatabaseFiles.DATA));
+        } finally {
+            close();
+        }
+    }
+
+    /** Returns a new directory with a copy of the file's committed state. */
+    private Path copy() throws IOException, SQLException {
+        close();
+        try {
+            PrivateFiles.createDirectory(scratch);
+        } catch (IOException e) {
+            throw new IOException("The import needs to write temporary files beside it: " + e, e);
+        }
+        Path copy = Files.createDirectory(scratch.resolve("copy"));
+        PlainFiles.copyForImport(source, copy);
+        return copy;
+    }
+
+    @Override
+    public Path file() {
+        return source;
+    }
+
+    @Override
+    public @Nullable Content content() {
+        return hash == null ? null : new Content(hash, hash.toString());
+    }
+
     /** Returns the backup, which lasts until {@link #close}. */
-    Path convert(RaftOptions options) {
+    @Override
+    public Path backup() {
         Path backup = scratch.resolve("backup");
         try {
-            Path copy = Files.createDirectory(scratch.resolve("copy"));
-            PlainFiles.copyForImport(source, copy);
-            options.importDatabases(Map.of(typeOfDriver(options), copy), backup);
+            ClusterId latest = hashOfCommitted(); // the wait for the peers may have been long
+            if (!latest.equals(hash)) {
+                throw new IOException("The file has changed during the start. Stop the application that uses it.");
+            }
+            Map<MachineType<?, ?>, Path> databases = Map.of(typeOfDriver(), copy());
+            new dev.pando.runtime.statemachine.offline.DatabaseImport(options, databases, hash).writeTo(backup, 0);
         } catch (IOException | SQLException e) {
-            throw new IllegalArgumentException("Could not import " + source + ". " + e.getMessage(), e);
+            throw failure(e);
         }
         return backup;
     }
 
-    private static MachineType<?, ?> typeOfDriver(RaftOptions options) {
+    @Override
+    public long advanceBy() {
+        return 0;
+    }
+
+    private IllegalArgumentException failure(Exception cause) {
+        return new IllegalArgumentException("Could not import " + source + ". " + cause.getMessage(), cause);
+    }
+
+    private MachineType<?, ?> typeOfDriver() {
         return options.machines().stream()
                 .filter(machine -> machine.type().name().equals(DriverService.SERVICE.name()))
                 .findAny()
@@ -62,8 +136,11 @@ final class DatabaseImport implements AutoCloseable {
                 .type();
     }
 
+    /** Deletes the temporary files. */
     @Override
     public void close() {
-        PlainFiles.deleteQuietly(scratch);
+        if (Files.exists(scratch)) {
+            PlainFiles.deleteQuietly(scratch);
+        }
     }
 }

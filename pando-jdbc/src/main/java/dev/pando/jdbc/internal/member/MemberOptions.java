@@ -3,6 +3,12 @@ package dev.pando.jdbc.internal.member;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.backup.InitialData;
+import dev.pando.backup.UsedFiles;
+import dev.pando.runtime.bootstrap.InitialBackup;
+import dev.pando.runtime.bootstrap.InitialFile;
+import dev.pando.runtime.bootstrap.NoNetwork;
+import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,15 +24,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts a member from the options of a URL, which have the names of the CLI's flags and the starter's properties. */
 final class MemberOptions {
     private static final Logger log = LoggerFactory.getLogger(MemberOptions.class);
-
-    private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
 
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|)");
     private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9})(?:([KM])i?B?|B|)");
@@ -107,46 +110,86 @@ final class MemberOptions {
         String listen = values.get("listen");
         String join = values.get("join");
         boolean hasPeers = !options.peers().isEmpty();
-        boolean bootstraps = isOn("found", values.getOrDefault("found", "false"));
+        boolean bootstraps = bootstraps();
         if (hasPeers && (join != null || bootstraps)) {
             throw new IllegalArgumentException("The option peers replaces found and join. Remove those two.");
         }
         if (join != null && (listen == null || bootstraps)) {
             throw new IllegalArgumentException("The option join needs listen, and excludes found.");
         }
-        if (usesInitialData(directory)) {
-            if (!hasPeers && listen != null && !bootstraps) {
-                throw new IllegalArgumentException(
-                        "The options import and restore create a cluster, so with listen they need peers or found.");
-            }
-            return startWithInitialData(options, listen);
+        if (values.containsKey("import") && values.containsKey("restore")) {
+            throw new IllegalArgumentException("The options import and restore exclude each other.");
         }
-        if (hasPeers) {
+        if (values.containsKey("restore")) {
+            return startFrom(new InitialBackup(Path.of(values.get("restore")), 0), options, directory);
+        }
+        if (!values.containsKey("import")) {
+            return startWithoutFile(options);
+        }
+        try (DatabaseImport imported = new DatabaseImport(Path.of(values.get("import")), options)) {
+            if (holdsMember(directory)) {
+                imported.readIfPossible();
+            } else {
+                imported.read();
+            }
+            return startFrom(imported, options, directory);
+        }
+    }
+
+    private boolean bootstraps() {
+        return isOn("found", values.getOrDefault("found", "false"));
+    }
+
+    private Member startWithoutFile(RaftOptions options) {
+        String listen = values.get("listen");
+        String join = values.get("join");
+        if (!options.peers().isEmpty()) {
             return listen == null ? options.run() : options.run(listen);
         }
         if (listen == null) {
-            return options.start(ANY_LOOPBACK_PORT);
+            return startWithoutNetwork(options);
         }
         if (join != null) {
             return options.join(listen, listOf(join));
         }
-        return bootstraps ? options.start(listen) : options.resume(listen);
+        return bootstraps() ? options.start(listen) : options.resume(listen);
     }
 
-    private boolean usesInitialData(Path directory) {
-        if (values.containsKey("import") && values.containsKey("restore")) {
-            throw new IllegalArgumentException("The options import and restore exclude each other.");
+    /** A port would let every local user read and change the rows, so a member without an address has none. */
+    private static Member startWithoutNetwork(RaftOptions options) {
+        Member member = options.start(NoNetwork.ADDRESS);
+        boolean needsOthers = member.roster().voters().stream()
+                .anyMatch(voter -> !voter.id().equals(member.self().id()));
+        if (needsOthers) {
+            member.close();
+            throw new IllegalArgumentException("The member in " + options.dataDir() + " belongs to a cluster with"
+                    + " other members, which it cannot reach without an address. Add the option listen or peers.");
         }
-        String file = values.getOrDefault("import", values.get("restore"));
-        if (file != null && holdsMember(directory)) {
-            log.warn(
-                    "The file {} is not read, because {} already has a member's data. Remove the option from the URL."
-                            + " To start from that file instead, move the data directories of all members away.",
-                    file,
-                    directory);
-            return false;
+        return member;
+    }
+
+    /** Peers use the file only if none of them has data. Otherwise this member joins their cluster. */
+    private Member startFrom(InitialData data, RaftOptions options, Path directory) {
+        String listen = values.get("listen");
+        if (!options.peers().isEmpty()) {
+            return PeerLauncher.run(options, listen, data);
         }
-        return file != null;
+        Member member;
+        if (holdsMember(directory)) {
+            InitialFile.of(data).checkStored(options.disk(), directory);
+            log.warn("The file {} is not read, because {} has data. Remove the option.", data.file(), directory);
+            member = startWithoutFile(options);
+        } else if (listen != null && !bootstraps()) {
+            throw new IllegalArgumentException(
+                    "The options import and restore create a cluster, so with listen they need peers or found.");
+        } else {
+            UsedFiles.checkUnused(data);
+            member = options.restore(Objects.requireNonNullElse(listen, NoNetwork.ADDRESS), data.backup());
+        }
+        if (!options.isEphemeral()) {
+            UsedFiles.record(data, member);
+        }
+        return member;
     }
 
     static boolean holdsMember(Path directory) {
@@ -156,25 +199,6 @@ final class MemberOptions {
         } catch (IOException e) {
             throw new UncheckedIOException("Could not read the data directory " + directory + ".", e);
         }
-    }
-
-    private Member startWithInitialData(RaftOptions options, @Nullable String listen) {
-        String backup = values.get("restore");
-        if (backup != null) {
-            return restore(Path.of(backup), options, listen);
-        }
-        Path source = Path.of(Objects.requireNonNull(values.get("import")));
-        try (DatabaseImport imported = new DatabaseImport(source, Objects.requireNonNull(options.dataDir()))) {
-            return restore(imported.convert(options), options, listen);
-        }
-    }
-
-    /** Peers use the backup only if none of them has data. Otherwise this member joins their cluster. */
-    private static Member restore(Path backup, RaftOptions options, @Nullable String listen) {
-        if (options.peers().isEmpty()) {
-            return options.restore(Objects.requireNonNullElse(listen, ANY_LOOPBACK_PORT), backup);
-        }
-        return listen == null ? options.runOrRestore(backup, 0) : options.runOrRestore(listen, backup, 0);
     }
 
     private static List<String> listOf(String addresses) {

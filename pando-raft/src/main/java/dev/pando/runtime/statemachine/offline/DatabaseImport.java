@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets an application start a cluster from databases that it already has. This class turns the databases into a backup:
@@ -62,7 +63,7 @@ public final class DatabaseImport {
 
     private final RaftOptions options;
     private final SecureRandom random = new SecureRandom();
-    private final ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
+    private final ClusterId cluster;
     private final CallTracker calls = CallTracker.onCallerThread();
     private final List<Source> sources = new ArrayList<>();
     /** The protocol level at which the restored cluster starts. */
@@ -72,7 +73,14 @@ public final class DatabaseImport {
 
     /** See {@link RaftOptions#importDatabases}. */
     public DatabaseImport(RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases) {
+        this(options, databases, null);
+    }
+
+    /** @param id the backup's cluster id, which a restored cluster records; null for a random one */
+    public DatabaseImport(
+            RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases, @Nullable ClusterId id) {
         this.options = options;
+        this.cluster = id != null ? id : new ClusterId(random.nextLong(), random.nextLong());
         boolean isLevelUnset = options.maxProtocolLevel() == 0;
         int limit = isLevelUnset ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
         int wanted = MachineKinds.wantedLevel(

@@ -1,0 +1,50 @@
+package dev.pando.backup;
+
+import dev.pando.core.membership.ClusterId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file from which a new cluster starts: a backup, or a database that is converted into one. The option that names it
+ * usually stays in the start command, so each start checks it. Used by the starting thread.
+ */
+public interface InitialData {
+    /**
+     * What a file holds.
+     *
+     * @param source the cluster id in the backup
+     * @param fingerprint equal for files with the same data, and without spaces
+     */
+    record Content(ClusterId source, String fingerprint) {
+        /** Reads only the header and the final checksum, which covers the whole file. Null if that fails. */
+        public static @Nullable Content ofBackup(Path backup) {
+            if (!Files.isRegularFile(backup)) {
+                return null;
+            }
+            try (BackupReader reader = BackupReader.open(BackupReader.Source.of(backup));
+                    InputStream in = Files.newInputStream(backup)) {
+                long bytes = Files.size(backup);
+                in.skipNBytes(bytes - Integer.BYTES);
+                String checksum = HexFormat.of().formatHex(in.readNBytes(Integer.BYTES));
+                return new Content(reader.cluster(), reader.cluster() + "-" + bytes + "-" + checksum);
+            } catch (IOException e) {
+                return null; // a restore reports the cause
+            }
+        }
+    }
+
+    Path file();
+
+    /** Returns null if the file is missing or invalid. Only the peer that bootstraps needs a backup. */
+    @Nullable Content content();
+
+    /** Returns the backup to restore. Called only on the member that bootstraps. */
+    Path backup();
+
+    /** Returns the least number of indexes to skip after the backup's last one. */
+    long advanceBy();
+}
