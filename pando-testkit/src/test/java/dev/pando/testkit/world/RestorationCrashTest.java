@@ -89,7 +89,10 @@ final class RestorationCrashTest {
         LogOptions options = LogOptions.defaults().withSegmentBytes(64 << 10);
         try (DataDirectory directory = DataDirectory.open(machine.disk(), path, options)) {
             new BackupRestorer(directory, backup, ProtocolLevel.HIGHEST)
-                    .advancing(new Advance(advanceBy, 0), Raft.options(), new MachineDirectories(machine.disk(), null, path))
+                    .advancing(
+                            new Advance(advanceBy, 0),
+                            Raft.options(),
+                            new MachineDirectories(machine.disk(), null, path))
                     .run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
         } catch (IOException | RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();

@@ -72,7 +72,8 @@ final class DriverStoreTest {
     /** Evaluates and applies a batch with one request, and returns its result. */
     private Object run(int protocolLevel, Command<?> request) {
         List<byte[]> upkeep = store.upkeep(Integer.MAX_VALUE, protocolLevel);
-        assertThat(store.beginEvaluation(new Attendance(Map.of("a", Attendance.Presence.RESPONSIVE)), 0)).isEmpty();
+        assertThat(store.beginEvaluation(new Attendance(Map.of("a", Attendance.Presence.RESPONSIVE)), 0))
+                .isEmpty();
         SharedStore.Evaluated evaluated = store.evaluateOwn(new Leader(dir, protocolLevel), request, 0);
         store.rollBack();
         upkeep.forEach(changes -> store.apply(changes, 0));
