@@ -53,42 +53,40 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
 
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <logstash-encoder.version>8.1</logstash-encoder.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <logstash-encoder.version>9.0</logstash-encoder.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.21.9</jackson.version>
-    <jackson-kotlin.version>2.21.2</jackson-kotlin.version>
-    <jackson3.version>3.1.8</jackson3.version>
-    <jetty.version>12.1.15</jetty.version>
-    <progressbar.version>0.10.1</progressbar.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <jline.version>3.30.17</jline.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
+    <jetty.version>12.1.16</jetty.version>
+    <progressbar.version>0.10.2</progressbar.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <uplot.version>1.6.30</uplot.version>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <commonmark.version>0.33.0</commonmark.version>
 
-    <junit.version>5.14.1</junit.version>
-    <assertj.version>3.27.6</assertj.version>
-    <archunit.version>1.4.1</archunit.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <junit.version>6.1.3</junit.version>
+    <assertj.version>3.27.7</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jazzer.version>0.30.0</jazzer.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
 
-    <!-- 2.42.0 is the last Error Prone that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <palantir-java-format.version>2.81.0</palantir-java-format.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- JUnit tags that this build skips. The profile "full" skips none, and CI runs all "extended" tests. -->
     <pando.excludedTags>slow,extended</pando.excludedTags>
@@ -369,19 +367,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <compilerArgs>
               <!-- By default, string concatenation generates classes at run time, which slows every start. -->
@@ -391,7 +389,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
@@ -399,7 +397,7 @@
             <!-- The last resort. Tests that hang fail sooner and by name: see dev/test-support. -->
             <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
             <excludedGroups>${pando.excludedTags}</excludedGroups>
-            <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJvm}</argLine>
+            <argLine>-Xmx1g -ea --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true ${pando.testJvm}</argLine>
             <systemPropertyVariables>
               <pando.quick>${pando.quick}</pando.quick>
               <pando.sampleOffset>${pando.sampleOffset}</pando.sampleOffset>
@@ -409,15 +407,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -430,16 +428,16 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>2.46.1</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -459,7 +457,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce-build-requirements</id>
@@ -469,11 +467,11 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Pando needs JDK 17 or later. Set JAVA_HOME to such a JDK.</message>
+                  <version>[25,)</version>
+                  <message>Pando needs JDK 25 or later. Set JAVA_HOME to such a JDK.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <!-- A misspelt profile would otherwise skip its checks and still pass. -->
                 <requireProfileIdsExist/>

@@ -107,11 +107,6 @@ test_modules() {
   maven "${command[@]}" -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
 }
 
-# test_virtual_threads HOME: repeats the test of a JDBC pool on that JDK, because JDK 17 has no virtual threads.
-test_virtual_threads() {
-  test_modules -Dtest=PoolFaultsTest "-Djvm=$1/bin/java" pando-jdbc
-}
-
 test_comparison_harness() {
   maven -f dev/benchmarks/compare -pl :compare-harness test
 }
@@ -124,28 +119,6 @@ simulate() {
   mkdir -p target
   bounded "${simulator[@]}" --json "${@:2}" | tee "target/$1"
 }
-
-fingerprint() {
-  grep -o '"fingerprint":"[0-9a-f]*"' "$1"
-}
-
-# check_jdk25 HOME FILE OPTION...: builds a copy of the sources with that JDK, and runs the demo. Then it repeats the
-# simulation whose summary is in target/FILE, which must give the same fingerprint.
-check_jdk25() (
-  copy=$(mktemp -d)
-  trap 'rm -rf "$copy"' EXIT
-  git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$copy"
-  export JAVA_HOME=$1
-  seq 1 2000 | bounded "$copy/pando" demo --json --input -
-  bounded "$copy/pando" sim --json "${@:3}" | tee "$copy/summary.json"
-
-  expected=$(fingerprint "target/$2")
-  actual=$(fingerprint "$copy/summary.json")
-  if [[ $actual != "$expected" ]]; then
-    echo "The simulation gave $actual on JDK 25, but $expected on the default JDK." >&2
-    exit 1
-  fi
-)
 
 # The simulator's options for each mode.
 mode_options() {

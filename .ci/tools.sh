@@ -27,22 +27,6 @@ install_packages() {
   DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -qq install --no-install-recommends "$@" >/dev/null
 }
 
-# Sets jdk25 to the home of a JDK 25: that in JAVA_HOME_25, an installed one, or one from conda-forge.
-has_jdk25() {
-  if [[ -n ${JAVA_HOME_25:-} ]]; then
-    jdk25=$JAVA_HOME_25
-    [[ -x $jdk25/bin/javac ]]
-    return
-  fi
-  for jdk25 in /usr/lib/jvm/*-25-*; do
-    if [[ -x $jdk25/bin/javac ]]; then
-      return 0
-    fi
-  done
-  jdk25=$(conda_prefix openjdk)/lib/jvm
-  conda_install openjdk 25
-}
-
 # Sets kubernetes to a prefix with etcd and the programs of Kubernetes.
 has_kubernetes() {
   kubernetes=$(conda_prefix kubernetes)
@@ -60,11 +44,10 @@ has_tool() {
     nginx) has_command nginx-light nginx /usr/sbin/nginx ;;
     go-dqlite) dpkg -s "${go_packages[@]}" >/dev/null 2>&1 || install_packages "${go_packages[@]}" ;;
     gcc) gcc -E -include stdio.h - </dev/null >/dev/null 2>&1 || install_packages gcc libc6-dev ;;
-    jdk25) has_jdk25 ;;
     kubernetes) has_kubernetes ;;
     history) [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == false ]] ;;
     locales) [[ -f /usr/share/i18n/locales/tr_TR ]] || has_command locales locale-gen ;;
-    mvn) has_command maven mvn ;;
+    mvn) command -v mvn >/dev/null ;; # Debian's is too old
     systemd-analyze) has_command systemd systemd-analyze ;;
     namespaces) has_namespaces ;;
     wine) has_command wine64 /usr/lib/wine/wine64 ;;
@@ -80,8 +63,8 @@ remedy() {
     go-dqlite) echo "install Debian's packages ${go_packages[*]}" ;;
     gcc) echo "install gcc and the headers of the C library" ;;
     history) echo "use a git clone, and run 'git fetch --unshallow' if it is shallow" ;;
-    jdk25) echo "set JAVA_HOME_25 to the home of a JDK 25" ;;
     kubernetes) echo "install micromamba" ;;
+    mvn) echo "install Maven 3.10 or later" ;;
     namespaces) echo "run as root on Linux, with unshare and ip" ;;
     wine) echo "install Debian's package wine64" ;;
     *) echo "install it" ;;

@@ -10,8 +10,6 @@ updates:
       java:
         update-types: [minor, patch]
     ignore:
-      # Later versions of Error Prone do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
       # The starter is built with Spring Boot 3 and also tested with 4, so each module keeps its major version.
       - dependency-name: org.springframework.boot:*
         update-types: [version-update:semver-major]

@@ -128,7 +128,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <excludePackageNames>dev.pando.access,dev.pando.backup,dev.pando.client,dev.pando.client.connection,dev.pando.client.groups,dev.pando.client.hosts,dev.pando.client.tail,dev.pando.host.fleet.metadata,dev.pando.host.fleet.placement,dev.pando.host.fleet.protocol,dev.pando.host.fleet.survey,dev.pando.internal,dev.pando.internal.argument,dev.pando.internal.call,dev.pando.internal.command,dev.pando.internal.descent,dev.pando.internal.evolution,dev.pando.internal.format,dev.pando.internal.limit,dev.pando.internal.loop,dev.pando.internal.service,dev.pando.host.mux,dev.pando.runtime.bootstrap,dev.pando.runtime.offline,dev.pando.runtime.env,dev.pando.host.runtime,dev.pando.runtime.repair,dev.pando.runtime.local</excludePackageNames>
+              <excludePackageNames>dev.pando.access,dev.pando.backup,dev.pando.client,dev.pando.client.connection,dev.pando.client.groups,dev.pando.client.hosts,dev.pando.client.tail,dev.pando.host.fleet.metadata,dev.pando.host.fleet.placement,dev.pando.host.fleet.protocol,dev.pando.host.fleet.survey,dev.pando.internal,dev.pando.internal.argument,dev.pando.internal.call,dev.pando.internal.command,dev.pando.internal.descent,dev.pando.internal.evolution,dev.pando.internal.format,dev.pando.internal.limit,dev.pando.internal.loop,dev.pando.internal.service,dev.pando.host.mux,dev.pando.runtime.bootstrap,dev.pando.runtime.offline,dev.pando.runtime.env,dev.pando.host.runtime,dev.pando.runtime.repair,dev.pando.runtime.local,dev.pando.runtime.statemachine.offline</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>

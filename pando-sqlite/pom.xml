@@ -16,8 +16,8 @@
 
   <properties>
     <pando.testForks>1</pando.testForks>
-    <hibernate.version>6.6.53.Final</hibernate.version>
-    <spring.version>6.2.19</spring.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <dependencies>
@@ -33,7 +33,7 @@
     <dependency>
       <groupId>org.jdbi</groupId>
       <artifactId>jdbi3-core</artifactId>
-      <version>3.55.0</version>
+      <version>3.56.0</version>
       <scope>test</scope>
     </dependency>
     <!-- javac warns unless it finds the annotations on the classes of JDBI and jOOQ. -->
@@ -46,19 +46,19 @@
     <dependency>
       <groupId>jakarta.xml.bind</groupId>
       <artifactId>jakarta.xml.bind-api</artifactId>
-      <version>4.0.2</version>
+      <version>4.0.6</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.jooq</groupId>
       <artifactId>jooq</artifactId>
-      <version>3.19.40</version>
+      <version>3.21.10</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis</artifactId>
-      <version>3.5.19</version>
+      <version>3.6.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

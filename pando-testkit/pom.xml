@@ -89,7 +89,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- The usual flags, but allocation must not depend on JIT compilation, because GuardTest counts it. -->
-          <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJvm} -XX:-DoEscapeAnalysis</argLine>
+          <argLine>-Xmx1g -ea --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true ${pando.testJvm} -XX:-DoEscapeAnalysis</argLine>
           <systemPropertyVariables>
             <!-- The tests cause thousands of crashes and partitions, each of which would be logged. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>

@@ -19,8 +19,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
-    <h2.version>2.5.252</h2.version>
-    <kotlin.version>2.2.21</kotlin.version>
+    <h2.version>2.6.260</h2.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <!-- The errors of the shop example are never serialized. -->
     <pando.xlint>all,-processing,-serial</pando.xlint>
     <!-- The tests mostly wait for their application, so each application gets a JVM, and all run at once. -->
@@ -86,7 +86,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.module</groupId>
       <artifactId>jackson-module-kotlin</artifactId>
-      <version>${jackson-kotlin.version}</version>
+      <version>${jackson.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -130,7 +130,7 @@
               <!-- The plugin compiles at every build, so it runs only if the tests do. -->
               <skip>${skipTests}</skip>
               <useDaemon>false</useDaemon>
-              <jvmTarget>17</jvmTarget>
+              <jvmTarget>25</jvmTarget>
               <args>
                 <arg>-Werror</arg>
               </args>

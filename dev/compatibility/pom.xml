@@ -19,8 +19,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
-    <asm.version>9.9</asm.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <asm.version>9.11.1</asm.version>
+    <japicmp.version>1.1.0</japicmp.version>
   </properties>
 
   <dependencies>

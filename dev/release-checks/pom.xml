@@ -21,7 +21,7 @@
 
     <!-- This module has only tests, so the class path names a classes directory that does not exist. -->
     <pando.xlint>all,-processing,-path</pando.xlint>
-    <asm.version>9.9</asm.version>
+    <asm.version>9.11.1</asm.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <pando.testForks>1</pando.testForks>

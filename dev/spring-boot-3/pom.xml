@@ -18,14 +18,14 @@
   <description>Runs the Spring Boot example, whose own build uses Spring Boot 4, on Spring Boot 3. Not published.</description>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <!-- The versions that Spring Boot 3.5.16 selects have published security advisories. -->
     <jackson-bom.version>2.21.9</jackson-bom.version>
     <log4j2.version>2.25.5</log4j2.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <micrometer.version>1.16.9</micrometer.version>
   </properties>
 

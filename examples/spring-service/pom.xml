@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version> <!-- or 3.5.x -->
+    <version>4.2.1</version> <!-- or 3.5.x -->
     <relativePath/>
   </parent>
 
@@ -17,7 +17,7 @@
   <name>Example: a Spring Boot service with three instances</name>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -1,5 +1,5 @@
 name: Tools
-description: Installs the JDKs and micromamba. The scripts in .ci install the other tools that they need.
+description: Installs the JDK, Node.js, micromamba and Maven. The scripts in .ci install the other tools that they need.
 runs:
   using: composite
   steps:
@@ -7,13 +7,13 @@ runs:
       with:
         distribution: temurin
         java-version: 25
-    - run: echo "JAVA_HOME_25=$JAVA_HOME" >>"$GITHUB_ENV"
-      shell: bash
-    - uses: actions/setup-java@v5
-      with:
-        distribution: temurin
-        java-version: 17
         cache: maven
+    - uses: actions/setup-node@v6
+      with:
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
+    - uses: stCarolas/setup-maven@v5
+      with:
+        maven-version: 3.10.3

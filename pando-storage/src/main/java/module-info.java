@@ -14,6 +14,9 @@ module dev.pando.storage {
     exports dev.pando.storage.ancestry to
             dev.pando,
             dev.pando.testkit;
+    exports dev.pando.storage.files to
+            dev.pando,
+            dev.pando.jdbc;
     exports dev.pando.storage.snapshot to
             dev.pando,
             dev.pando.testkit;

@@ -264,11 +264,10 @@ final class AccessMatrixTest {
         rows.put(new Command.MarkCopy(NO_CLUSTER, true), MEMBER);
         List<String> hosts = List.of(host.address());
         for (Goal.Kind kind : Goal.Kind.values()) {
-            String allowed =
-                    switch (kind) {
-                        case CREATE, ENSURE, DELETE, DELETE_CLUSTER -> ADMIN;
-                        case RESTORE, DRAIN, REBALANCE, REPLACE -> FLEET_ADMIN;
-                    };
+            String allowed = switch (kind) {
+                case CREATE, ENSURE, DELETE, DELETE_CLUSTER -> ADMIN;
+                case RESTORE, DRAIN, REBALANCE, REPLACE -> FLEET_ADMIN;
+            };
             addGoal(Goal.creation(kind, List.of("team-a-new"), 1), allowed);
         }
         addGoal(Goal.deletion(List.of("team-a-new", "team-b-new")), FLEET_ADMIN);

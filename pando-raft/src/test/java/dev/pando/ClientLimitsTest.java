@@ -30,14 +30,17 @@ final class ClientLimitsTest {
     private final CompletableFuture<Void> isHung = new CompletableFuture<>();
     private final CompletableFuture<Void> unblock = new CompletableFuture<>();
     private final MachineType<String, Long> type = new MachineType<>("words", new HangingCodec(), Codec.longs());
-    private final Host host = TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> Raft.options()
-            .machine(type, () -> new WordCount() {
-                @Override
-                public Long apply(CommandContext context, String word) {
-                    hangIf(word.equals("in apply"));
-                    return super.apply(context, word);
-                }
-            }));
+    private final Host host = TestOptions.realClock()
+            .ephemeral()
+            .host(
+                    "127.0.0.1:0",
+                    group -> Raft.options().machine(type, () -> new WordCount() {
+                        @Override
+                        public Long apply(CommandContext context, String word) {
+                            hangIf(word.equals("in apply"));
+                            return super.apply(context, word);
+                        }
+                    }));
     private final Member busy = host.start("busy");
     private final EventLoop loop = new ThreadEventLoop("limits-test", Thread::new, failure -> {});
     private final Transport network = new TcpTransport(TcpOptions.builder().build());

@@ -161,8 +161,9 @@ final class ContainmentTest {
     void aClientSkipsACommandAndRetiresAStateMachine() {
         try (Member member = words("a").machine(OTHER, WordCount::new).start(":0");
                 PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
-            long index = catchThrowableOfType(MachineHaltedException.class, () -> member.machine(WordCount.TYPE)
-                            .submit("?"))
+            long index = catchThrowableOfType(
+                            MachineHaltedException.class,
+                            () -> member.machine(WordCount.TYPE).submit("?"))
                     .index();
             assertThat(client.machine(OTHER).submit("tree")).isEqualTo(1);
             assertThat(client.status().machines().orElseThrow().isHaltedAt(index))

@@ -89,9 +89,10 @@ final class HostLoggingTest {
 
             try (CapturedLog log = new CapturedLog()) {
                 try (Host c = open("c", address)) {
-                    groups.forEach(group -> c.member(group).ifPresent(removed -> removed.closed()
-                            .exceptionally(cause -> null)
-                            .join()));
+                    groups.forEach(group -> c.member(group)
+                            .ifPresent(removed -> removed.closed()
+                                    .exceptionally(cause -> null)
+                                    .join()));
                 }
                 b.member("g0").orElseThrow().leave();
                 b.close();

@@ -110,8 +110,9 @@ final class MachineBackupTest {
     }
 
     private static long halt(Member member) {
-        return catchThrowableOfType(MachineHaltedException.class, () -> member.machine(WordCount.TYPE)
-                        .submit("?"))
+        return catchThrowableOfType(
+                        MachineHaltedException.class,
+                        () -> member.machine(WordCount.TYPE).submit("?"))
                 .index();
     }
 

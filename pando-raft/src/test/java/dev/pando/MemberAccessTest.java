@@ -90,9 +90,10 @@ final class MemberAccessTest {
                     () -> client.postponeDeadline(1, Duration.ofSeconds(1)),
                     () -> client.retire("b"));
 
-            assertThat(calls).allSatisfy(call -> assertThatThrownBy(call)
-                    .isInstanceOf(AccessDeniedException.class)
-                    .hasMessageContaining("lacks the role"));
+            assertThat(calls)
+                    .allSatisfy(call -> assertThatThrownBy(call)
+                            .isInstanceOf(AccessDeniedException.class)
+                            .hasMessageContaining("lacks the role"));
         }
     }
 

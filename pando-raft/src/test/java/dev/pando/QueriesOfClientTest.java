@@ -151,8 +151,9 @@ final class QueriesOfClientTest {
                 assertFailsAlone(machine, query, thrown.getClass(), thrown.getMessage());
             }
             assertThatThrownBy(() -> machine.read("halted"))
-                    .isInstanceOfSatisfying(MachineHaltedException.class, halted -> assertThat(halted.index())
-                            .isEqualTo(7));
+                    .isInstanceOfSatisfying(
+                            MachineHaltedException.class,
+                            halted -> assertThat(halted.index()).isEqualTo(7));
         }
     }
 
@@ -298,8 +299,9 @@ final class QueriesOfClientTest {
         MachineHaltedException expected = (MachineHaltedException) catchThrowable(() -> local.read("key"));
         assertThatThrownBy(() -> remote.read("key"))
                 .hasMessage(expected.getMessage())
-                .isInstanceOfSatisfying(MachineHaltedException.class, halted -> assertThat(halted.index())
-                        .isEqualTo(expected.index()));
+                .isInstanceOfSatisfying(
+                        MachineHaltedException.class,
+                        halted -> assertThat(halted.index()).isEqualTo(expected.index()));
     }
 
     @Test

@@ -56,8 +56,9 @@ final class RebalanceTest {
     private static void assertHealthy(GroupListing listing, int voters) {
         assertThat(listing.groups()).isNotEmpty().allSatisfy(group -> {
             assertThat(group.trouble()).isEmpty();
-            assertThat(group.replicas()).hasSize(voters).allMatch(each -> each.role()
-                    .matches("leader|voter"));
+            assertThat(group.replicas())
+                    .hasSize(voters)
+                    .allMatch(each -> each.role().matches("leader|voter"));
         });
     }
 

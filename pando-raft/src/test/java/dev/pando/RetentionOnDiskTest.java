@@ -79,8 +79,9 @@ final class RetentionOnDiskTest {
                 PandoClient client = PandoClient.connect(member.self().address())) {
             long first = member.log().firstIndex();
             assertThatThrownBy(() -> client.tail(1, false).next())
-                    .isInstanceOfSatisfying(CompactedException.class, e -> assertThat(e.firstIndex())
-                            .isEqualTo(first))
+                    .isInstanceOfSatisfying(
+                            CompactedException.class,
+                            e -> assertThat(e.firstIndex()).isEqualTo(first))
                     .hasMessageStartingWith("Entry 1 was compacted: the first available index is " + first + ".");
             assertThat(client.tail(first, false))
                     .filteredOn(entry -> entry.payload().length == 4_096)

@@ -241,8 +241,9 @@ final class SnapshotBackupTest {
             append(member, 30); // more than the listener buffers
             long snapshotIndex = appendAndCompact(member);
             assertThatThrownBy(() -> take(replay.entries(), snapshotIndex))
-                    .isInstanceOfSatisfying(CompactedException.class, e -> assertThat(e.snapshotIndex())
-                            .isEqualTo(snapshotIndex));
+                    .isInstanceOfSatisfying(
+                            CompactedException.class,
+                            e -> assertThat(e.snapshotIndex()).isEqualTo(snapshotIndex));
             assertThatThrownBy(() -> take(client.tail(1, true), snapshotIndex))
                     .isInstanceOf(CompactedException.class)
                     .hasMessageContaining("Entry 1 was compacted");

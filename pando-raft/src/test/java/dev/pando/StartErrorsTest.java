@@ -116,8 +116,8 @@ final class StartErrorsTest {
         }
 
         <T> T around(Class<T> type, Object real) {
-            return type.cast(
-                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            return type.cast(Proxy.newProxyInstance(
+                    type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                         if (method.getDeclaringClass() != Object.class) {
                             call(type.getSimpleName() + "." + method.getName());
                         }

@@ -50,8 +50,9 @@ final class WitnessOptionsTest {
 
     @Test
     void hostRejectsAGroupWhoseOptionsAreThoseOfAWitness(@TempDir Path directory) {
-        try (Host host = Raft.options().dataDir(directory).host(ANY_PORT, group -> Raft.options()
-                .witness())) {
+        try (Host host = Raft.options()
+                .dataDir(directory)
+                .host(ANY_PORT, group -> Raft.options().witness())) {
             assertThatThrownBy(() -> host.start("a")).hasMessageContaining("do not support witness()");
             assertThatThrownBy(() -> host.join("b", host.address())).hasMessageContaining("do not support witness()");
             assertThat(host.groups()).isEmpty();

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
  * must be empty. Any failure ends the process.
  *
  * <p>With the argument {@code profiles}, the members stay under load until the JVM has optimized their hot methods.
- * Java 25 stores the profiles of those methods in the cache.
+ * Java stores the profiles of those methods in the cache.
  */
 final class Training {
     private static final long TIMEOUT_MINUTES = 20;

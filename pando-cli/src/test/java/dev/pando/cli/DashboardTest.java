@@ -101,12 +101,14 @@ final class DashboardTest {
         JsonNode dashboard = Json.parse(Files.readString(FOLDER.resolve(file)));
         List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
         queries.addAll(dashboard.findValuesAsText("definition"));
-        assertThat(queries).isNotEmpty().allSatisfy(query -> assertThat(
-                        SELECTOR.matcher(query).results())
+        assertThat(queries)
                 .isNotEmpty()
-                .allSatisfy(selector -> assertThat(scrape.stream().anyMatch(line -> selects(query, selector, line)))
-                        .as("a sample for %s", selector.group())
-                        .isTrue()));
+                .allSatisfy(query -> assertThat(SELECTOR.matcher(query).results())
+                        .isNotEmpty()
+                        .allSatisfy(selector -> assertThat(
+                                        scrape.stream().anyMatch(line -> selects(query, selector, line)))
+                                .as("a sample for %s", selector.group())
+                                .isTrue()));
     }
 
     @ParameterizedTest

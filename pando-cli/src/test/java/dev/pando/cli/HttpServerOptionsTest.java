@@ -54,7 +54,8 @@ final class HttpServerOptionsTest {
                 Files.writeString(folder.resolve("config"), "locks = [one, name]\nlock-tables = x, y\nmaps = d, e\n");
         try (MemberInProcess seed = MemberInProcess.run(
                 "start", folder.resolve("1"), "--map=a", "--map=b,c", "--http", ":0", "--config=" + config)) {
-            send(seed, "PUT", "map/k", "1", TOKEN);
+            assertThat(send(seed, "PUT", "map/k", "0", TOKEN).statusCode()).isEqualTo(400);
+            send(seed, "PUT", "map/k?map=a", "1", TOKEN);
 
             assertThat(send(seed, "GET", "map/k?map=a", "", TOKEN).body()).isEqualTo("1");
             assertThat(send(seed, "PUT", "map/k?map=b,c", "2", TOKEN).statusCode())

@@ -95,8 +95,9 @@ final class MachineCommandsTest {
 
     @Test
     void skipCommandThatStatusSuggestsForAGroupWorks(@TempDir Path data) {
-        try (Host host = Raft.options().dataDir(data).host("127.0.0.1:0", group -> Raft.options()
-                .machine(LEDGER, Echo::new))) {
+        try (Host host = Raft.options()
+                .dataDir(data)
+                .host("127.0.0.1:0", group -> Raft.options().machine(LEDGER, Echo::new))) {
             member.close();
             member = host.start("a");
             long index = halt().index();

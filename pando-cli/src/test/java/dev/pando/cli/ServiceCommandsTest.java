@@ -87,8 +87,9 @@ final class ServiceCommandsTest {
                 .transactional(Tables.onHeap(TALLY))
                 .onCommand(Vote.class, (tx, vote) -> tx.update(TALLY, vote.choice(), 0, n -> n + checked(vote)))
                 .onVoidCommand(Reset.class, (tx, reset) -> tx.remove(TALLY, "tea"))
-                .onQuery(Votes.class, (tx, query) -> tx.get(TALLY, query.choice())
-                        .orElseThrow())
+                .onQuery(
+                        Votes.class,
+                        (tx, query) -> tx.get(TALLY, query.choice()).orElseThrow())
                 .register(Raft.options());
         member = declare("total")
                 .onHeap(Total::new)

@@ -441,8 +441,8 @@ class SnapshotPaperTest {
             member.assertReady(
                     ready(6).send(append(A, B, 2, 6, 2, 6), append(A, C, 2, 4, 2, 6), new Message.Removed(A, C, 2, 6)));
             member.receive(appended(C, A, 2, 4)); // it has the snapshot, but not its removal yet
-            member.assertReady(
-                    ready(6).send(round(append(A, C, 2, 4, 2, 6, data(5, 2, 0, "5"), config(6, 2, voters(A, B))), 1)));
+            member.assertReady(ready(6).send(round(
+                    append(A, C, 2, 4, 2, 6, data(5, 2, 0, "5"), config(6, 2, voters(A, B))), 1)));
             member.receive(appended(C, A, 2, 6, 1));
             assertThat(member.core.followers()).hasSize(1);
         }

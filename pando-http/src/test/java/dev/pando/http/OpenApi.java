@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
@@ -30,7 +31,7 @@ public record OpenApi(JsonNode document) {
     List<String> violations(JsonNode schema, JsonNode value) {
         ObjectNode root = schema.deepCopy();
         root.set("components", document.get("components"));
-        return SCHEMAS.getSchema(root).validate(value).stream()
+        return SCHEMAS.getSchema(root.toString()).validate(value.toString(), InputFormat.JSON).stream()
                 .map(Error::toString)
                 .toList();
     }

@@ -3,6 +3,7 @@ package dev.pando.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -83,12 +84,15 @@ class OpenApiTest {
                     new TreeSet<>(route.query()) + (route.isOpen() ? " open" : ""));
         }
         Map<String, String> described = new TreeMap<>();
-        api.document().get("paths").properties().forEach(path -> path.getValue()
+        api.document()
+                .get("paths")
                 .properties()
-                .forEach(operation -> described.put(
-                        operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
-                        queryOf(api, operation.getValue())
-                                + (operation.getValue().has("security") ? " open" : ""))));
+                .forEach(path -> path.getValue()
+                        .properties()
+                        .forEach(operation -> described.put(
+                                operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
+                                queryOf(api, operation.getValue())
+                                        + (operation.getValue().has("security") ? " open" : ""))));
 
         assertThat(described).isEqualTo(served);
     }
@@ -151,9 +155,10 @@ class OpenApiTest {
         SchemaRegistry registry = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
         var schemaOfSchemas = registry.getSchema(SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"));
 
-        assertThat(api.document().at("/components/schemas")).isNotEmpty().allSatisfy(schema -> assertThat(
-                        schemaOfSchemas.validate(schema))
-                .isEmpty());
+        assertThat(api.document().at("/components/schemas"))
+                .isNotEmpty()
+                .allSatisfy(schema -> assertThat(schemaOfSchemas.validate(schema.toString(), InputFormat.JSON))
+                        .isEmpty());
     }
 
     @Test

@@ -179,12 +179,11 @@ class RouteMatrixTest {
         if (expected.scope().equals("everything")) {
             return caller.equals("admin") && !isInGroup ? "admitted" : "403 admin"; // on hosts, it has only some groups
         }
-        boolean isAllowed =
-                switch (caller) {
-                    case "own" -> !expected.scope().equals("all");
-                    case "other" -> expected.scope().equals("any") && !isInGroup;
-                    default -> ROLES.indexOf(caller) >= ROLES.indexOf(expected.role());
-                };
+        boolean isAllowed = switch (caller) {
+            case "own" -> !expected.scope().equals("all");
+            case "other" -> expected.scope().equals("any") && !isInGroup;
+            default -> ROLES.indexOf(caller) >= ROLES.indexOf(expected.role());
+        };
         return isAllowed ? "admitted" : "403 " + expected.role();
     }
 

@@ -97,9 +97,11 @@ final class CleanConnectionTest {
 
         failsWith("HY000", batch);
         int stored = Integer.parseInt(rows(other, "SELECT count(*) FROM t")) - 1;
-        assertThatThrownBy(batch::get).cause().isInstanceOfSatisfying(BatchUpdateException.class, e -> assertThat(
-                        e.getUpdateCounts())
-                .hasSize(stored));
+        assertThatThrownBy(batch::get)
+                .cause()
+                .isInstanceOfSatisfying(
+                        BatchUpdateException.class,
+                        e -> assertThat(e.getUpdateCounts()).hasSize(stored));
         assertThat(db.isClosed()).isEqualTo(aborts);
     }
 

@@ -154,10 +154,11 @@ final class LibrariesTest {
             DSLContext sql = DSL.using(db);
             assertThat(sql.family()).isEqualTo(SQLDialect.SQLITE);
 
-            sql.transaction(outer -> outer.dsl().transaction(inner -> inner.dsl()
-                    .insertInto(table("notes"), field("text"))
-                    .values("nested")
-                    .execute()));
+            sql.transaction(outer -> outer.dsl()
+                    .transaction(inner -> inner.dsl()
+                            .insertInto(table("notes"), field("text"))
+                            .values("nested")
+                            .execute()));
         }
 
         assertThat(run("SELECT text FROM notes")).isEqualTo("nested");

@@ -48,9 +48,10 @@ final class Sql {
     }
 
     static void failsWith(String state, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
-                .as("%s", e)
-                .isEqualTo(state));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        e -> assertThat(e.getSQLState()).as("%s", e).isEqualTo(state));
     }
 
     static void failsWith(String state, Future<?> call) {

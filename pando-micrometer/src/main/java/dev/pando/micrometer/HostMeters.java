@@ -70,8 +70,11 @@ final class HostMeters {
         state("running", Replicas::running);
         state("stopped", Replicas::stopped);
         state("failed", Replicas::failed);
-        gauge("replicas.limit", null, "Most replicas that the host accepts.", s -> s.replicas()
-                .limit());
+        gauge(
+                "replicas.limit",
+                null,
+                "Most replicas that the host accepts.",
+                s -> s.replicas().limit());
         total("elections", null, "Elections that the replicas have started.", Totals::elections);
         total("leader.changes", null, "Leader changes that the replicas have observed.", Totals::leaderChanges);
     }
@@ -123,10 +126,16 @@ final class HostMeters {
                 Totals::commits,
                 Totals::commitMicros);
         slowest("commit.slowest", s -> s.worst().commitP99Micros());
-        gauge("worst.lag", null, "Most entries by which a member lags behind a leader on this host.", s -> s.worst()
-                .lag());
-        gauge("worst.unapplied", null, "Most committed entries that a replica has yet to apply.", s -> s.worst()
-                .unapplied());
+        gauge(
+                "worst.lag",
+                null,
+                "Most entries by which a member lags behind a leader on this host.",
+                s -> s.worst().lag());
+        gauge(
+                "worst.unapplied",
+                null,
+                "Most committed entries that a replica has yet to apply.",
+                s -> s.worst().unapplied());
     }
 
     private void storage() {
@@ -138,19 +147,31 @@ final class HostMeters {
                 null,
                 "1 if a write has waited for more than half an election timeout, otherwise 0.",
                 s -> s.storage().isStalled() ? 1 : 0);
-        counter("journal.commits", null, "Batches written to the journal, each with one fsync.", s -> s.storage()
-                .journalCommits());
-        counter("journal.written", BYTES, "Bytes written to the journal.", s -> s.storage()
-                .journalBytes());
+        counter(
+                "journal.commits",
+                null,
+                "Batches written to the journal, each with one fsync.",
+                s -> s.storage().journalCommits());
+        counter(
+                "journal.written",
+                BYTES,
+                "Bytes written to the journal.",
+                s -> s.storage().journalBytes());
         counter(
                 "journal.checkpoints",
                 null,
                 "Checkpoints, which fsync the replicas' files to free journal space.",
                 s -> s.storage().checkpoints());
-        gauge("log.size", BYTES, "Size of the running replicas' logs.", s -> s.storage()
-                .logBytes());
-        gauge("snapshot.size", BYTES, "Size of the running replicas' snapshots.", s -> s.storage()
-                .snapshotBytes());
+        gauge(
+                "log.size",
+                BYTES,
+                "Size of the running replicas' logs.",
+                s -> s.storage().logBytes());
+        gauge(
+                "snapshot.size",
+                BYTES,
+                "Size of the running replicas' snapshots.",
+                s -> s.storage().snapshotBytes());
         total("snapshots.taken", null, "Snapshots that the replicas have taken.", Totals::snapshotsTaken);
         total(
                 "snapshots.received",
@@ -210,14 +231,26 @@ final class HostMeters {
     }
 
     private void network() {
-        gauge("peers", null, "Other hosts to which a connection is open.", s -> s.connectedHosts()
-                .size());
-        gauge("connections", null, "Open connections to hosts and clients.", s -> s.network()
-                .connections());
-        counter("sent", BYTES, "Bytes sent over all connections.", s -> s.network()
-                .sentBytes());
-        counter("received", BYTES, "Bytes received over all connections.", s -> s.network()
-                .receivedBytes());
+        gauge(
+                "peers",
+                null,
+                "Other hosts to which a connection is open.",
+                s -> s.connectedHosts().size());
+        gauge(
+                "connections",
+                null,
+                "Open connections to hosts and clients.",
+                s -> s.network().connections());
+        counter(
+                "sent",
+                BYTES,
+                "Bytes sent over all connections.",
+                s -> s.network().sentBytes());
+        counter(
+                "received",
+                BYTES,
+                "Bytes received over all connections.",
+                s -> s.network().receivedBytes());
     }
 
     private void recovery() {
@@ -231,29 +264,49 @@ final class HostMeters {
                 null,
                 "1 if moved or recovered hosts run beside their originals, otherwise 0.",
                 s -> s.recovery().hasConflict() ? 1 : 0);
-        gauge("replicas.fenced", null, "Stopped replicas that the host does not allow to run.", s -> s.recovery()
-                .fencedReplicas());
+        gauge(
+                "replicas.fenced",
+                null,
+                "Stopped replicas that the host does not allow to run.",
+                s -> s.recovery().fencedReplicas());
         gauge(
                 "replicas.pending",
                 null,
                 "Fenced replicas that wait for the metadata group to decide, as after a recovery.",
                 s -> s.recovery().pendingReplicas());
-        gauge("replicas.orphaned", null, "Fenced replicas whose cluster has lost its name.", s -> s.recovery()
-                .orphanedReplicas());
-        gauge("trash.replicas", null, "Replicas in the trash.", s -> s.recovery()
-                .trashedReplicas());
-        gauge("trash.size", BYTES, "Size of the replicas in the trash.", s -> s.recovery()
-                .trashBytes());
-        gauge("fleet.groups.lost", null, "Groups whose hosts have all been given up.", s -> s.recovery()
-                .lostGroups());
-        gauge("fleet.groups.conflicting", null, "Names that several clusters claim.", s -> s.recovery()
-                .conflicts());
+        gauge(
+                "replicas.orphaned",
+                null,
+                "Fenced replicas whose cluster has lost its name.",
+                s -> s.recovery().orphanedReplicas());
+        gauge(
+                "trash.replicas",
+                null,
+                "Replicas in the trash.",
+                s -> s.recovery().trashedReplicas());
+        gauge(
+                "trash.size",
+                BYTES,
+                "Size of the replicas in the trash.",
+                s -> s.recovery().trashBytes());
+        gauge(
+                "fleet.groups.lost",
+                null,
+                "Groups whose hosts have all been given up.",
+                s -> s.recovery().lostGroups());
+        gauge(
+                "fleet.groups.conflicting",
+                null,
+                "Names that several clusters claim.",
+                s -> s.recovery().conflicts());
     }
 
     private void fleet(FleetGauge gauge) {
-        meters.gauge(name("fleet." + gauge.name()), null, gauge.description(), m -> m.host.fleet()
-                .map(gauge.value()::applyAsLong)
-                .orElse(0L));
+        meters.gauge(
+                name("fleet." + gauge.name()),
+                null,
+                gauge.description(),
+                m -> m.host.fleet().map(gauge.value()::applyAsLong).orElse(0L));
     }
 
     private void state(String state, ToLongFunction<Replicas> value) {

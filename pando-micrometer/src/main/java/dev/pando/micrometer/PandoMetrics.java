@@ -115,17 +115,23 @@ public final class PandoMetrics implements MeterBinder {
                     null,
                     "1 if the member is a witness, otherwise 0.",
                     m -> m.self().isWitness() ? 1 : 0);
-            meters.gauge("pando.voters", null, "Number of voters in the cluster.", m -> m.roster()
-                    .voters()
-                    .size());
+            meters.gauge(
+                    "pando.voters",
+                    null,
+                    "Number of voters in the cluster.",
+                    m -> m.roster().voters().size());
             gauge(
                     "pando.spare.voters",
                     "Number of voters that can fail without losing the quorum.",
                     Status::spareVoters);
-            counter("pando.elections", "Elections that the member has started.", v -> v.elections()
-                    .begun());
-            counter("pando.leader.changes", "Leader changes that the member has observed.", v -> v.elections()
-                    .leaders());
+            counter(
+                    "pando.elections",
+                    "Elections that the member has started.",
+                    v -> v.elections().begun());
+            counter(
+                    "pando.leader.changes",
+                    "Leader changes that the member has observed.",
+                    v -> v.elections().leaders());
             gauge(
                     "pando.machines.halted",
                     "1 if any state machine is halted on the member, otherwise 0.",
@@ -135,8 +141,10 @@ public final class PandoMetrics implements MeterBinder {
                     "pando.machines.diverged",
                     "State machines that are under an alarm, because their results have differed.",
                     status -> status.vitals().divergedMachines());
-            gauge("pando.alarms", "Alarms that wait for an operator.", status -> status.alarms()
-                    .size());
+            gauge(
+                    "pando.alarms",
+                    "Alarms that wait for an operator.",
+                    status -> status.alarms().size());
             gauge(
                     "pando.machines.partly.compared",
                     "State machines whose results are compared only in part with another member's.",
@@ -161,21 +169,35 @@ public final class PandoMetrics implements MeterBinder {
             gauge("pando.log.last", "Index of the last entry in the member's log.", Status::lastIndex);
             gauge("pando.log.committed", "Highest log index known to be committed.", Status::commitIndex);
             gauge("pando.log.applied", "Highest log index delivered to sessions and listeners.", Status::appliedIndex);
-            gauge("pando.log.first", "Index of the first entry that is still stored.", s -> storage(s)
-                    .firstIndex());
+            gauge(
+                    "pando.log.first",
+                    "Index of the first entry that is still stored.",
+                    s -> storage(s).firstIndex());
             bytes("pando.log.size", "Size of the log on disk.", s -> storage(s).logBytes());
-            gauge("pando.snapshot.index", "Last log index that the snapshot covers.", s -> storage(s)
-                    .snapshotIndex());
-            bytes("pando.snapshot.size", "Size of the snapshot on disk.", s -> storage(s)
-                    .snapshotBytes());
-            counter("pando.snapshots.taken", "Snapshots that the member has taken.", v -> v.storage()
-                    .snapshotsTaken());
-            counter("pando.snapshots.received", "Snapshots received from other members and installed.", v -> v.storage()
-                    .snapshotsReceived());
-            counterOfBytes("pando.scrubbed", "Bytes read by the background scan for corruption.", v -> v.storage()
-                    .scrubbedBytes());
-            counter("pando.repairs", "Repairs of corrupt data on disk while the member was running.", v -> v.storage()
-                    .repairs());
+            gauge(
+                    "pando.snapshot.index",
+                    "Last log index that the snapshot covers.",
+                    s -> storage(s).snapshotIndex());
+            bytes(
+                    "pando.snapshot.size",
+                    "Size of the snapshot on disk.",
+                    s -> storage(s).snapshotBytes());
+            counter(
+                    "pando.snapshots.taken",
+                    "Snapshots that the member has taken.",
+                    v -> v.storage().snapshotsTaken());
+            counter(
+                    "pando.snapshots.received",
+                    "Snapshots received from other members and installed.",
+                    v -> v.storage().snapshotsReceived());
+            counterOfBytes(
+                    "pando.scrubbed",
+                    "Bytes read by the background scan for corruption.",
+                    v -> v.storage().scrubbedBytes());
+            counter(
+                    "pando.repairs",
+                    "Repairs of corrupt data on disk while the member was running.",
+                    v -> v.storage().repairs());
         }
 
         void state(RegisteredMachine<?, ?> registered) {
@@ -213,30 +235,49 @@ public final class PandoMetrics implements MeterBinder {
                     "pando.commit",
                     "Time from appending entries to the leader's log until they are committed.",
                     v -> v.appends().commit());
-            timer("pando.sync", "Duration of log writes, including fsync.", v -> v.writes()
-                    .sync());
+            timer(
+                    "pando.sync",
+                    "Duration of log writes, including fsync.",
+                    v -> v.writes().sync());
         }
 
         void traffic() {
-            counter("pando.appends", "Committed application entries.", v -> v.appends()
-                    .count());
-            counterOfBytes("pando.appended", "Bytes of committed application entries, with headers.", v -> v.appends()
-                    .bytes());
-            counterOfBytes("pando.written", "Bytes of entries written to the log on disk.", v -> v.writes()
-                    .bytes());
-            gauge("pando.connections", "Open connections to members and clients.", s -> s.vitals()
-                    .network()
-                    .connections());
-            counterOfBytes("pando.sent", "Bytes sent over all connections.", v -> v.network()
-                    .sentBytes());
-            counterOfBytes("pando.received", "Bytes received over all connections.", v -> v.network()
-                    .receivedBytes());
-            gauge("pando.waiting.appends", "Appends by local callers that are still in flight.", s -> waiting(s)
-                    .appends());
-            gauge("pando.waiting.commit", "Log entries that are not yet known to be committed.", s -> waiting(s)
-                    .uncommitted());
-            gauge("pando.waiting.apply", "Committed entries that are not yet applied.", s -> waiting(s)
-                    .unapplied());
+            counter(
+                    "pando.appends",
+                    "Committed application entries.",
+                    v -> v.appends().count());
+            counterOfBytes(
+                    "pando.appended",
+                    "Bytes of committed application entries, with headers.",
+                    v -> v.appends().bytes());
+            counterOfBytes(
+                    "pando.written",
+                    "Bytes of entries written to the log on disk.",
+                    v -> v.writes().bytes());
+            gauge(
+                    "pando.connections",
+                    "Open connections to members and clients.",
+                    s -> s.vitals().network().connections());
+            counterOfBytes(
+                    "pando.sent",
+                    "Bytes sent over all connections.",
+                    v -> v.network().sentBytes());
+            counterOfBytes(
+                    "pando.received",
+                    "Bytes received over all connections.",
+                    v -> v.network().receivedBytes());
+            gauge(
+                    "pando.waiting.appends",
+                    "Appends by local callers that are still in flight.",
+                    s -> waiting(s).appends());
+            gauge(
+                    "pando.waiting.commit",
+                    "Log entries that are not yet known to be committed.",
+                    s -> waiting(s).uncommitted());
+            gauge(
+                    "pando.waiting.apply",
+                    "Committed entries that are not yet applied.",
+                    s -> waiting(s).unapplied());
         }
 
         private void gauge(String name, String description, ToLongFunction<Status> value) {
@@ -266,9 +307,10 @@ public final class PandoMetrics implements MeterBinder {
          */
         private void timer(String name, String description, Function<Vitals, Vitals.Latency> latency) {
             meters.timer(
-                    name, description, m -> latency.apply(m.status().vitals()).count(), m -> latency.apply(
-                                    m.status().vitals())
-                            .totalMicros());
+                    name,
+                    description,
+                    m -> latency.apply(m.status().vitals()).count(),
+                    m -> latency.apply(m.status().vitals()).totalMicros());
             percentile(name, "0.5", latency, Vitals.Latency::p50Micros);
             percentile(name, "0.99", latency, Vitals.Latency::p99Micros);
             percentile(name, "1", latency, Vitals.Latency::maxMicros);

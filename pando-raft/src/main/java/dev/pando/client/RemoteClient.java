@@ -264,8 +264,10 @@ public final class RemoteClient implements PandoClient {
     public Replay listenFromSnapshot() {
         guards.tails.check();
         checkOpen();
-        return RemoteReplay.open(engine.export(), guards.tails, (index, address) -> engine.tailAfter(index, address)
-                .guardedBy(guards.tails));
+        return RemoteReplay.open(
+                engine.export(),
+                guards.tails,
+                (index, address) -> engine.tailAfter(index, address).guardedBy(guards.tails));
     }
 
     @Override

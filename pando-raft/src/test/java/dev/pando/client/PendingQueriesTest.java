@@ -54,8 +54,9 @@ final class PendingQueriesTest {
     private void assertHalted(CompletableFuture<String> result) {
         assertThat(world.failure(result))
                 .hasMessage("It has halted.")
-                .isInstanceOfSatisfying(MachineHaltedException.class, halted -> assertThat(halted.index())
-                        .isEqualTo(17));
+                .isInstanceOfSatisfying(
+                        MachineHaltedException.class,
+                        halted -> assertThat(halted.index()).isEqualTo(17));
     }
 
     @Test

@@ -126,8 +126,9 @@ public final class MapWrite {
         if (command == null) {
             return CompletableFuture.failedFuture(needsUpgrade());
         }
-        return Calls.emptyIfForeign(
-                session.machine(type, number).submitAsync(command).thenCompose(result -> {
+        return Calls.emptyIfForeign(session.machine(type, number)
+                .submitAsync(command)
+                .thenCompose(result -> {
                     // The first attempt may have been made at another level, so the result decides how to compare.
                     CompletableFuture<Boolean> isReused = result.fingerprint() != 0 || plain == null
                             ? CompletableFuture.completedFuture(result.fingerprint() != guarded.fingerprint())

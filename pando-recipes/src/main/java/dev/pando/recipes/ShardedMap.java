@@ -233,9 +233,10 @@ public final class ShardedMap implements AutoCloseable {
 
     /** Asynchronous form of {@link #size(Consistency)}, with no timeout. It reads all shards at once. */
     public CompletableFuture<Long> sizeAsync(Consistency consistency) {
-        return ShardQueries.readAll(shards, shard -> shard.sizeAsync(consistency), sizes -> sizes.stream()
-                .mapToLong(Long::longValue)
-                .sum());
+        return ShardQueries.readAll(
+                shards,
+                shard -> shard.sizeAsync(consistency),
+                sizes -> sizes.stream().mapToLong(Long::longValue).sum());
     }
 
     /**

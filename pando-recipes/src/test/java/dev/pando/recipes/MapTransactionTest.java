@@ -161,8 +161,9 @@ final class MapTransactionTest {
         map.compareAndSet("e", 0, "x", SECOND);
         map.compareAndSetAsync("f", 0, "x", SECOND).join();
 
-        assertThat(map.list("", 10).entries().values()).hasSize(6).allSatisfy(value -> assertThat(value.expiryMs())
-                .hasValue(1_000));
+        assertThat(map.list("", 10).entries().values())
+                .hasSize(6)
+                .allSatisfy(value -> assertThat(value.expiryMs()).hasValue(1_000));
         long version = map.put("g", "x", ChronoUnit.FOREVER.getDuration());
         assertThat(map.get("g")).contains(value("x", version));
         assertThatIllegalArgumentException().isThrownBy(() -> map.put("a", "x", Duration.ZERO));

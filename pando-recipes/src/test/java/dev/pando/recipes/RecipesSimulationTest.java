@@ -152,8 +152,10 @@ final class RecipesSimulationTest {
         }
 
         void enter(Member member, long leaseMs) {
-            all.computeIfAbsent(member, m -> LeaderElection.of(m, "e")
-                    .run("e", "me", leaseMs, new Listener(), Runnable::run, members.newTimer()));
+            all.computeIfAbsent(
+                    member,
+                    m -> LeaderElection.of(m, "e")
+                            .run("e", "me", leaseMs, new Listener(), Runnable::run, members.newTimer()));
             check();
         }
 
@@ -228,8 +230,9 @@ final class RecipesSimulationTest {
             }
             return new Submitted<>("offer", queue.offerAsync(new byte[20]).thenApply(id -> true));
         });
-        assertThat(done.values()).isNotEmpty().allSatisfy(times -> assertThat(times)
-                .isEqualTo(1));
+        assertThat(done.values())
+                .isNotEmpty()
+                .allSatisfy(times -> assertThat(times).isEqualTo(1));
         long left = members.sameOnAll().query(new QueueCommand.Size()).number();
         long offered = count(all, "offer");
         assertThat(left + done.size()).isBetween(offered - unknown(all, "done"), offered + unknown(all, "offer"));

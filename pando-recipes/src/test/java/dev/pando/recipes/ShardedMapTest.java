@@ -153,9 +153,10 @@ final class ShardedMapTest {
                 () -> typed.put(foreign, "value"),
                 () -> typed.watch(foreign, 0));
 
-        assertThat(calls).allSatisfy(call -> assertThatThrownBy(call::run)
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll(foreign, GROUPS.get(0), GROUPS.get(1)));
+        assertThat(calls)
+                .allSatisfy(call -> assertThatThrownBy(call::run)
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContainingAll(foreign, GROUPS.get(0), GROUPS.get(1)));
         assertThat(map.size()).isZero();
     }
 

@@ -274,8 +274,9 @@ final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
     /** Cuts a member off from the other members. */
     void isolate(int number) {
         SimulatedMachine isolated = machines.get(number);
-        machines.stream().filter(other -> other != isolated).forEach(other -> world.network()
-                .cutBoth(isolated.host(), other.host()));
+        machines.stream()
+                .filter(other -> other != isolated)
+                .forEach(other -> world.network().cutBoth(isolated.host(), other.host()));
     }
 
     void heal() {

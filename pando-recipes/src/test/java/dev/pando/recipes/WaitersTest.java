@@ -151,9 +151,12 @@ final class WaitersTest {
         ReplicatedLock live = new ReplicatedLock(members.handle(Route.MEMBER, 0));
         ReplicatedLock lost = new ReplicatedLock(members.handle(loss.route(), 1));
         // Two locks are held. Each has six waiters of the process that will be lost, and then one live waiter.
-        var tokens = start(members, 2, i -> members.await(live.tryLockAsync("lock " + i, "o", HOUR))
-                .holder()
-                .token());
+        var tokens = start(
+                members,
+                2,
+                i -> members.await(live.tryLockAsync("lock " + i, "o", HOUR))
+                        .holder()
+                        .token());
         start(members, 12, i -> acquire(members, lost, "lock " + i % 2));
         var behind = start(members, 2, i -> acquire(members, live, "lock " + i));
         switch (loss) {

@@ -221,8 +221,8 @@ final class RocksStateMachineTest {
         assertThatThrownBy(() -> new Scripted(
                         dir, (family, options) -> options.setComparator(BuiltinComparator.REVERSE_BYTEWISE_COMPARATOR)))
                 .hasMessageContaining("unsigned bytes");
-        assertThatThrownBy(
-                        () -> new Scripted(dir, (family, options) -> options.setDbPaths(List.of(new DbPath(dir, 1)))))
+        assertThatThrownBy(() ->
+                        new Scripted(dir, (family, options) -> options.setDbPaths(List.of(new DbPath(dir, 1)))))
                 .hasMessageContaining("setDbPaths()");
     }
 

@@ -30,8 +30,9 @@ final class WriteStallTest {
     void stoppedWriteIsReportedAndCanBeInterrupted() throws Exception {
         RocksDB.loadLibrary();
         try (SstFileManager space = new SstFileManager(Env.getDefault());
-                Scripted machine =
-                        new Scripted(dir.resolve("live"), (family, options) -> options.setSstFileManager(space)
+                Scripted machine = new Scripted(
+                        dir.resolve("live"),
+                        (family, options) -> options.setSstFileManager(space)
                                 .setLevel0SlowdownWritesTrigger(STALL_AT_FILES)
                                 .setLevel0StopWritesTrigger(STALL_AT_FILES))) {
             preventCompaction(space);
@@ -55,8 +56,9 @@ final class WriteStallTest {
     void delayedWriteCompletesOrIsInterrupted() throws Exception {
         RocksDB.loadLibrary();
         try (SstFileManager space = new SstFileManager(Env.getDefault());
-                Scripted machine =
-                        new Scripted(dir.resolve("live"), (family, options) -> options.setSstFileManager(space)
+                Scripted machine = new Scripted(
+                        dir.resolve("live"),
+                        (family, options) -> options.setSstFileManager(space)
                                 .setLevel0SlowdownWritesTrigger(STALL_AT_FILES)
                                 .setDelayedWriteRate(32 << 10))) {
             preventCompaction(space);

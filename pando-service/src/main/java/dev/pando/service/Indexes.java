@@ -44,8 +44,9 @@ final class Indexes {
                         mapper,
                         knownLarge.computeIfAbsent(index.storedName, name -> new AtomicBoolean())))
                 .toList();
-        open.stream().filter(OpenIndex::isComplete).forEach(index -> index.knownLarge()
-                .set(false));
+        open.stream()
+                .filter(OpenIndex::isComplete)
+                .forEach(index -> index.knownLarge().set(false));
         this.hasWork = stored.size() > declared.size()
                 || !open.stream().allMatch(OpenIndex::isComplete)
                 || !upkeep().isEmpty();

@@ -143,8 +143,11 @@ final class MachineClient implements ServiceClient {
     private <R> Wait<R> newWait(Query<R> query, Predicate<? super R> condition, Duration timeout) {
         Objects.requireNonNull(condition, "condition");
         Objects.requireNonNull(timeout, "timeout");
-        return new Wait<>(queries, checked(query), timeout, outcome -> Optional.ofNullable(resultOf(query, outcome))
-                .filter(condition));
+        return new Wait<>(
+                queries,
+                checked(query),
+                timeout,
+                outcome -> Optional.ofNullable(resultOf(query, outcome)).filter(condition));
     }
 
     @SuppressWarnings({"unchecked", "NullAway"}) // the handler has returned an R, which may be a nullable type

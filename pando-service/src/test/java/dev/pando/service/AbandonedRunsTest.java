@@ -97,8 +97,9 @@ final class AbandonedRunsTest {
                         Thread.onSpinWait();
                     }
                 })
-                .onVoidCommand(Plan.class, (tx, plan) -> plan.names()
-                        .forEach(name -> tx.put(DUE, new Due(Instant.EPOCH, name), true)))
+                .onVoidCommand(
+                        Plan.class,
+                        (tx, plan) -> plan.names().forEach(name -> tx.put(DUE, new Due(Instant.EPOCH, name), true)))
                 .onQuery(Keys.class, (tx, keys) -> tx.scan(NOTES).keys())
                 .onQuery(Stall.class, (tx, stall) -> block(tx))
                 .onDue(DUE, (tx, row) -> {

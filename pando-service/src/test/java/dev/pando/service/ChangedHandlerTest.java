@@ -100,9 +100,13 @@ final class ChangedHandlerTest {
             assertThat(payer.exitCode()).isZero();
         }
 
-        deployment.run(dir, NEW_FEE, account -> assertThatThrownBy(() -> account.read(new Balance()))
-                .isInstanceOf(MachineHaltedException.class)
-                .hasMessageContainingAll("replay has changed", "the release of your application that ran before"));
+        deployment.run(
+                dir,
+                NEW_FEE,
+                account -> assertThatThrownBy(() -> account.read(new Balance()))
+                        .isInstanceOf(MachineHaltedException.class)
+                        .hasMessageContainingAll(
+                                "replay has changed", "the release of your application that ran before"));
 
         deployment.run(dir, OLD_FEE, ChangedHandlerTest::assertOldBalance);
         deployment.run(dir, NEW_FEE, ChangedHandlerTest::assertOldBalance);

@@ -115,8 +115,8 @@ final class DeadlineShareTest {
 
     @Test
     void handlerThatChangesRowsButLeavesItsDeadlineDueIsSlowedDown() {
-        var machine = machineOf(
-                handlers().onDeadline(tx -> 0L, (tx, context) -> tx.update(COUNTS, "runs", 0L, runs -> runs + 1)));
+        var machine = machineOf(handlers()
+                .onDeadline(tx -> 0L, (tx, context) -> tx.update(COUNTS, "runs", 0L, runs -> runs + 1)));
 
         assertThat(sizesOfBatchesDueNow(machine)).hasSize(49);
         assertThat(runBatch(machine, 0, 0)).isEqualTo(20);

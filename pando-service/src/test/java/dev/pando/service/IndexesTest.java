@@ -73,8 +73,9 @@ final class IndexesTest {
         }
         leader.term++;
         hotel = new DrivenService(
-                SERVICE.transactional(declared).onVoidCommand(Act.class, (tx, act) -> actions.get(act.number)
-                        .accept(tx)),
+                SERVICE.transactional(declared)
+                        .onVoidCommand(
+                                Act.class, (tx, act) -> actions.get(act.number).accept(tx)),
                 tables,
                 leader);
     }

@@ -69,8 +69,9 @@ final class RandomTablesTest {
     private NavigableMap<Key, Value> model = new TreeMap<>();
 
     static Stream<Arguments> cases() {
-        return Arrays.stream(Sweep.seeds(40, 2)).boxed().flatMap(seed -> Stream.of(Place.values())
-                .map(place -> Arguments.of(place, seed)));
+        return Arrays.stream(Sweep.seeds(40, 2))
+                .boxed()
+                .flatMap(seed -> Stream.of(Place.values()).map(place -> Arguments.of(place, seed)));
     }
 
     private static Tables declared(Place place, int batch) {
@@ -84,8 +85,8 @@ final class RandomTablesTest {
         random = new Random(seed);
         try (OpenTables opened = new OpenTables(dir, declared(place, 0))) {
             tables = opened;
-            tables.run(
-                    tx -> List.of(BELOW, ABOVE).forEach(table -> tx.put(table, new Key("ann", 0), new Value(0, ""))));
+            tables.run(tx ->
+                    List.of(BELOW, ABOVE).forEach(table -> tx.put(table, new Key("ann", 0), new Value(0, ""))));
             for (int batch = 0; batch < BATCHES; batch++) {
                 if (batch % 20 == 0) {
                     restartFromEarlierCheckpoint(declared(place, batch));

@@ -67,11 +67,12 @@ final class ServiceClusterTest {
                         bank.submitAsync(new Withdraw(account, 10))
                                 .handle((none, error) -> error)
                                 .join());
-                assertThat(errors).allSatisfy(error -> assertThat(error)
-                        .isExactlyInstanceOf(Overdrawn.class)
-                        .hasMessage(account + " has only 3.")
-                        .hasFieldOrPropertyWithValue("account", account)
-                        .hasFieldOrPropertyWithValue("missing", 7L));
+                assertThat(errors)
+                        .allSatisfy(error -> assertThat(error)
+                                .isExactlyInstanceOf(Overdrawn.class)
+                                .hasMessage(account + " has only 3.")
+                                .hasFieldOrPropertyWithValue("account", account)
+                                .hasFieldOrPropertyWithValue("missing", 7L));
             }
         }
     }

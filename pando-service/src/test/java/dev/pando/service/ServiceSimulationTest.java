@@ -24,12 +24,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ServiceSimulationTest {
     private static Command<?> command(RandomGenerator random) {
         String account = List.of("a", "b", "timed").get(random.nextInt(3));
-        Command<?> command =
-                switch (random.nextInt(5)) {
-                    case 0 -> new Bank.ClearAfter(Duration.ofMillis(random.nextInt(100)));
-                    case 1, 2 -> new Bank.Withdraw(account, random.nextInt(9));
-                    default -> new Bank.Deposit(account, 1 + random.nextInt(5));
-                };
+        Command<?> command = switch (random.nextInt(5)) {
+            case 0 -> new Bank.ClearAfter(Duration.ofMillis(random.nextInt(100)));
+            case 1, 2 -> new Bank.Withdraw(account, random.nextInt(9));
+            default -> new Bank.Deposit(account, 1 + random.nextInt(5));
+        };
         RequestKey key =
                 new RequestKey(RequestKey.idOf("k" + random.nextInt(40)), random.nextInt(2), new KeyLimits(1, 20));
         return random.nextBoolean() ? command : new CommandCodec.Keyed(key, command);

@@ -220,9 +220,10 @@ final class HostChecks {
             case 0 -> lost.kill();
             case 1 -> lost.pauseFor(withinNanos);
             default ->
-                hosts.all().forEach(other -> hosts.world()
-                        .network()
-                        .cutBoth(lost.host(), other.machine().host()));
+                hosts.all()
+                        .forEach(other -> hosts.world()
+                                .network()
+                                .cutBoth(lost.host(), other.machine().host()));
         }
         hosts.poll(
                 () -> liveWithMetadata().stream().allMatch(group -> hasLeaderIfPossible(group, lost)),

@@ -121,9 +121,10 @@ final class HostRun extends Run {
 
     @Override
     Stream<LocalMember> correctMembers() {
-        return hosts.all().stream().flatMap(host -> operators.stream()
-                .flatMap(operator ->
-                        Stream.ofNullable(host.member(operator.placement().name()))));
+        return hosts.all().stream()
+                .flatMap(host -> operators.stream()
+                        .flatMap(operator -> Stream.ofNullable(
+                                host.member(operator.placement().name()))));
     }
 
     @Override

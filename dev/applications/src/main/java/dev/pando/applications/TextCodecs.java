@@ -38,13 +38,12 @@ final class TextCodecs {
         @Override
         public T decode(byte[] bytes) {
             String[] fields = split(bytes, 4);
-            Request request =
-                    switch (fields[0]) {
-                        case "post" -> new Post(fields[1], Long.parseLong(fields[2]), fields[3]);
-                        case "audit" -> new Audit(fields[1], Integer.parseInt(fields[2]));
-                        case "settle" -> new Settle(fields[1]);
-                        default -> throw new IllegalArgumentException("Unknown request: " + fields[0]);
-                    };
+            Request request = switch (fields[0]) {
+                case "post" -> new Post(fields[1], Long.parseLong(fields[2]), fields[3]);
+                case "audit" -> new Audit(fields[1], Integer.parseInt(fields[2]));
+                case "settle" -> new Settle(fields[1]);
+                default -> throw new IllegalArgumentException("Unknown request: " + fields[0]);
+            };
             return type.cast(request);
         }
     }
@@ -67,13 +66,12 @@ final class TextCodecs {
         public T decode(byte[] bytes) {
             String[] fields = split(bytes, 4);
             long number = Long.parseLong(fields[1]);
-            Result result =
-                    switch (fields[0]) {
-                        case "booked" -> new Booked(number, Instant.parse(fields[2]), optionalTime(fields[3]), null);
-                        case "totals" -> new Totals(number, Long.parseLong(fields[2]), Long.parseLong(fields[3]));
-                        case "declined" -> new Declined(number);
-                        default -> throw new IllegalArgumentException("Unknown result: " + fields[0]);
-                    };
+            Result result = switch (fields[0]) {
+                case "booked" -> new Booked(number, Instant.parse(fields[2]), optionalTime(fields[3]), null);
+                case "totals" -> new Totals(number, Long.parseLong(fields[2]), Long.parseLong(fields[3]));
+                case "declined" -> new Declined(number);
+                default -> throw new IllegalArgumentException("Unknown result: " + fields[0]);
+            };
             return type.cast(result);
         }
 

@@ -36,12 +36,11 @@ final class Account {
     /** Returns a new command. Most are deposits, and some are withdrawals, of which half exceed the balance. */
     Post next(int noteLength) {
         commands++;
-        long amount =
-                switch (commands % 8) {
-                    case 3 -> -1;
-                    case 7 -> -Integer.MAX_VALUE;
-                    default -> commands;
-                };
+        long amount = switch (commands % 8) {
+            case 3 -> -1;
+            case 7 -> -Integer.MAX_VALUE;
+            default -> commands;
+        };
         return new Post(name, amount, "für " + commands + "x".repeat(noteLength));
     }
 

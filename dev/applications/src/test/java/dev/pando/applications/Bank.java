@@ -86,8 +86,11 @@ public final class Bank {
                         (db, total) -> db.createStatement().executeQuery(sum).getLong(1))
                 .register(options.compaction(situation -> situation.entries() >= 300))
                 .run(args[2]);
-        MemberProcess.serve(member, member.status().vitals().storage().snapshotIndex(), toTest, () -> SERVICE.of(member)
-                .read(new Total()));
+        MemberProcess.serve(
+                member,
+                member.status().vitals().storage().snapshotIndex(),
+                toTest,
+                () -> SERVICE.of(member).read(new Total()));
         System.exit(1);
     }
 }

@@ -76,8 +76,9 @@ final class JavaSnippetsTest {
 
     @Test
     void everySnippetCompilesToAScene() {
-        assertThat(statements()).isNotEmpty().allSatisfy(name -> assertThat(loader.loadClass(name))
-                .isAssignableTo(Scene.class));
+        assertThat(statements())
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(loader.loadClass(name)).isAssignableTo(Scene.class));
     }
 
     @ParameterizedTest

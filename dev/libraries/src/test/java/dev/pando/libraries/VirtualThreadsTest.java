@@ -7,13 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-clock")
 @Tag("slow")
-@EnabledForJreRange(min = JRE.JAVA_21)
 final class VirtualThreadsTest {
     @TempDir
     Path dir;

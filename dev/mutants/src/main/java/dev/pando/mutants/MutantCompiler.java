@@ -53,7 +53,7 @@ final class MutantCompiler {
                     "-g",
                     "-implicit:none",
                     "--release",
-                    "17",
+                    "25",
                     "-cp",
                     classPath,
                     "-d",

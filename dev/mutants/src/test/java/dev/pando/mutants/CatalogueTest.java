@@ -42,10 +42,11 @@ class CatalogueTest {
     void everyRecordedCatchNamesAMutantAndOneOfItsDetectors() throws IOException {
         Map<String, Mutant> byName = Catalogue.ALL.stream().collect(Collectors.toMap(Mutant::name, mutant -> mutant));
 
-        assertThat(LastCatches.read(Project.ROOT).byName()).allSatisfy((name, last) -> assertThat(byName.get(name))
-                .as(name)
-                .isNotNull()
-                .satisfies(mutant -> assertThat(mutant.detectors()).contains(last.detector())));
+        assertThat(LastCatches.read(Project.ROOT).byName())
+                .allSatisfy((name, last) -> assertThat(byName.get(name))
+                        .as(name)
+                        .isNotNull()
+                        .satisfies(mutant -> assertThat(mutant.detectors()).contains(last.detector())));
     }
 
     /** Without a record, the runner searches all detectors for a catch, which takes minutes for each mutant. */

@@ -91,14 +91,12 @@ final class ArchiveTest {
     @Tag("slow")
     @Timeout(600)
     void installedCacheHoldsTheClassesOfAMember() throws Exception {
-        // Java 17 archives no class from a path with a space.
-        Files.copy(installed.home().resolve("lib/pando.jar"), dir.resolve("pando.jar"));
-        installed.output(List.of("pando", "version"), Map.of("PANDO_CDS", "install", "PANDO_JAR", "pando.jar"));
+        installed.output(List.of("pando", "version"), Map.of("PANDO_CDS", "install"));
         String start = "pando start --listen :0 --http :0 --data d --map m --exit-with-stdin";
 
         installed.output(
                 List.of("sh", "-c", "echo -Xlog:class+load:file=loaded | " + start),
-                Map.of("PANDO_CDS", "", "PANDO_JAR", "pando.jar", "PANDO_JVM", "@/dev/stdin"));
+                Map.of("PANDO_CDS", "", "PANDO_JVM", "@/dev/stdin"));
 
         assertThat(dir.resolve("loaded"))
                 .content()

@@ -26,7 +26,7 @@ import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * The published jars run on Java 17, whichever JDK built them, a debugger can show their variables, and they print
+ * The published jars run on Java 25, whichever JDK built them, a debugger can show their variables, and they print
  * numbers alike in every locale.
  */
 @Tag("extended")
@@ -42,8 +42,8 @@ final class BytecodeTest {
 
     @ParameterizedTest
     @MethodSource("jars")
-    void classesTargetJava17(Path jar) throws IOException {
-        assertThat(classes(jar).stream().map(type -> type.version)).containsOnly(Opcodes.V17);
+    void classesTargetJava25(Path jar) throws IOException {
+        assertThat(classes(jar).stream().map(type -> type.version)).containsOnly(Opcodes.V25);
     }
 
     @ParameterizedTest

@@ -73,7 +73,7 @@ final class LauncherTest {
 
     @Test
     void membersGetTheOptimizingCompilerAndShortCommandsStartQuickly() throws Exception {
-        fakeJava("17.0.15");
+        fakeJava("25.0.3");
 
         for (String command : List.of("run", "start", "resume", "join", "replace", "host", "--config a.conf run")) {
             assertThat(tuning("pando " + command)).as(command).startsWith(MEMBER + " " + INLINING);
@@ -120,7 +120,7 @@ final class LauncherTest {
     }
 
     @Test
-    void memberOnJava25UsesHugePagesWhereLinuxOffersThem() throws Exception {
+    void memberUsesHugePagesWhereLinuxOffersThem() throws Exception {
         Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
         boolean isOffered = Files.isReadable(modes) && !Files.readString(modes).contains("[never]");
         String flag = "-XX:+UseTransparentHugePages";
@@ -129,8 +129,6 @@ final class LauncherTest {
         assertThat(tuning("pando run").contains(flag)).isEqualTo(isOffered);
         assertThat(tuning("PANDO_JVM=-XX:+UseLargePages pando run")).doesNotContain(flag);
         assertThat(tuning("PANDO_JVM=-XX:+UseZGC pando run")).doesNotContain(flag);
-        fakeJava("17.0.15");
-        assertThat(tuning("pando run")).doesNotContain(flag);
     }
 
     @Test
@@ -179,7 +177,7 @@ final class LauncherTest {
 
     @Test
     void openJ9GetsNoLoggingFlags() throws Exception {
-        fakeJava("21");
+        fakeJava("25");
         assertThat(arguments("pando status")).contains("-Xlog");
 
         Files.createDirectories(javaHome.resolve("lib/j9vm"));
@@ -191,20 +189,20 @@ final class LauncherTest {
     void rejectsAnOldJavaByItsOutputOrItsReleaseFile() throws Exception {
         Path java = fakeJava("1.8.0_402");
         Map<String, String> variables = Map.of("JAVA_HOME", javaHome.toString());
-        String remedy = "; install Java 17 or later, or set JAVA_HOME.";
+        String remedy = "; install Java 25 or later, or set JAVA_HOME.";
         assertThat(failure(variables)).isEqualTo("pando: " + java + " is Java 1.8.0_402" + remedy);
 
-        Files.writeString(javaHome.resolve("release"), "JAVA_VERSION=\"16.0.2\"\nJAVA_VERSION_DATE=\"2021-07-20\"\n");
-        assertThat(failure(variables)).isEqualTo("pando: " + java + " is Java 16.0.2" + remedy);
+        Files.writeString(javaHome.resolve("release"), "JAVA_VERSION=\"24.0.2\"\nJAVA_VERSION_DATE=\"2025-07-15\"\n");
+        assertThat(failure(variables)).isEqualTo("pando: " + java + " is Java 24.0.2" + remedy);
     }
 
     @Test
     void reportsThatJavaIsMissing() throws Exception {
         assertThat(failure(Map.of("JAVA_HOME", javaHome.toString())))
-                .isEqualTo("pando: JAVA_HOME (" + javaHome + ") has no bin/java; set it to Java 17 or later.");
+                .isEqualTo("pando: JAVA_HOME (" + javaHome + ") has no bin/java; set it to Java 25 or later.");
 
         String jar = installed.home().resolve("lib/pando.jar").toString();
         assertThat(failure(Map.of("JAVA_HOME", "", "PATH", dir.resolve("bin").toString(), "PANDO_JAR", jar)))
-                .isEqualTo("pando: there is no java on the PATH; install Java 17 or later, or set JAVA_HOME.");
+                .isEqualTo("pando: there is no java on the PATH; install Java 25 or later, or set JAVA_HOME.");
     }
 }

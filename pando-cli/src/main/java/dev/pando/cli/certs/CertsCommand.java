@@ -301,9 +301,10 @@ public final class CertsCommand implements Callable<Integer> {
     }
 
     private void warn(List<Outcome> outcomes) {
-        outcomes.stream().filter(each -> each.expires().isBefore(Instant.now())).forEach(each -> environment
-                .err()
-                .println("pando certs: " + each.certificate() + " has expired; add --renew"));
+        outcomes.stream()
+                .filter(each -> each.expires().isBefore(Instant.now()))
+                .forEach(each ->
+                        environment.err().println("pando certs: " + each.certificate() + " has expired; add --renew"));
         Instant authorityExpires = outcomes.get(0).expires();
         if (outcomes.get(0).action() == Action.KEPT
                 && authorityExpires.isBefore(Instant.now().plus(Duration.ofDays(days)))) {

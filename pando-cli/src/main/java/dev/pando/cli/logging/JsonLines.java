@@ -4,19 +4,19 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.pando.access.AuditLog;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.runtime.env.MemberLogger;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import net.logstash.logback.composite.AbstractJsonProvider;
 import net.logstash.logback.encoder.LogstashEncoder;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** The JSON log format: one object per line, with Logstash's field names. Thread-safe. */
 final class JsonLines {
@@ -66,13 +66,13 @@ final class JsonLines {
         private final JsonFactory parsers = new JsonFactory();
 
         @Override
-        public void writeTo(JsonGenerator json, ILoggingEvent event) throws IOException {
+        public void writeTo(JsonGenerator json, ILoggingEvent event) {
             if (!event.getLoggerName().equals(AuditLog.LOGGER)) {
                 return;
             }
-            try (JsonParser line = parsers.createParser(event.getFormattedMessage())) {
+            try (JsonParser line = parsers.createParser(ObjectReadContext.empty(), event.getFormattedMessage())) {
                 line.nextToken(); // the opening brace
-                for (JsonToken next = line.nextToken(); next == JsonToken.FIELD_NAME; next = line.nextToken()) {
+                for (JsonToken next = line.nextToken(); next == JsonToken.PROPERTY_NAME; next = line.nextToken()) {
                     json.copyCurrentStructure(line);
                 }
             }
@@ -83,7 +83,7 @@ final class JsonLines {
     private static final class MemberFields extends AbstractJsonProvider<ILoggingEvent> {
         /** Matches the suffix against the message's template, so no quoted text can pose as these fields. */
         @Override
-        public void writeTo(JsonGenerator json, ILoggingEvent event) throws IOException {
+        public void writeTo(JsonGenerator json, ILoggingEvent event) {
             Object[] arguments = event.getArgumentArray();
             if (arguments == null
                     || arguments.length < 3
@@ -92,19 +92,19 @@ final class JsonLines {
             }
             String member = String.valueOf(arguments[arguments.length - 3]);
             if (!member.equals(MemberLogger.NOT_KNOWN)) {
-                json.writeStringField("member", member);
+                json.writeStringProperty("member", member);
             }
             if (arguments[arguments.length - 2] instanceof String name) {
-                json.writeStringField("groupName", name); // "group" stays a number
+                json.writeStringProperty("groupName", name); // "group" stays a number
             } else {
                 writeNumber(json, "group", String.valueOf(arguments[arguments.length - 2]));
             }
             writeNumber(json, "term", String.valueOf(arguments[arguments.length - 1]));
         }
 
-        private static void writeNumber(JsonGenerator json, String field, String value) throws IOException {
+        private static void writeNumber(JsonGenerator json, String field, String value) {
             if (!value.equals(MemberLogger.NOT_KNOWN)) {
-                json.writeNumberField(field, Long.parseLong(value));
+                json.writeNumberProperty(field, Long.parseLong(value));
             }
         }
     }

@@ -15,12 +15,11 @@ record LogSettings(LogLevel level, LogFormat format) {
 
     /** Returns the settings of the named command when no option is set. */
     static LogSettings defaults(String command) {
-        LogLevel level =
-                switch (command) {
-                    case "run" -> LogLevel.INFO;
-                    case "sim" -> LogLevel.OFF; // simulated members would print thousands of lines
-                    default -> LogLevel.WARN;
-                };
+        LogLevel level = switch (command) {
+            case "run" -> LogLevel.INFO;
+            case "sim" -> LogLevel.OFF; // simulated members would print thousands of lines
+            default -> LogLevel.WARN;
+        };
         return new LogSettings(
                 Stream.of(LogLevel.values())
                         .filter(each -> each.name().equalsIgnoreCase(System.getProperty(LEVEL_PROPERTY)))

@@ -35,9 +35,11 @@ final class TextLines {
                 .append(System.lineSeparator());
         IThrowableProxy cause = event.getThrowableProxy();
         if (cause != null) {
-            ThrowableProxyUtil.asString(cause).lines().forEach(line -> text.append(INDENT)
-                    .append(TerminalText.escapeControls(line.replace("\t", INDENT)))
-                    .append(System.lineSeparator()));
+            ThrowableProxyUtil.asString(cause)
+                    .lines()
+                    .forEach(line -> text.append(INDENT)
+                            .append(TerminalText.escapeControls(line.replace("\t", INDENT)))
+                            .append(System.lineSeparator()));
         }
         return text.toString();
     }

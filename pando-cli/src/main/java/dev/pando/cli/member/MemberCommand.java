@@ -162,9 +162,12 @@ public abstract class MemberCommand implements Callable<Integer> {
             command.options().rejectOnWitness(isReplica, "--replica", "votes");
             CliContext environment = command.environment();
             RaftOptions joining = isReplica ? raftOptions.readReplica() : raftOptions;
-            return JoinProgress.during(environment, via, joining, listen, () -> environment
-                    .library()
-                    .join(joining, listen, via));
+            return JoinProgress.during(
+                    environment,
+                    via,
+                    joining,
+                    listen,
+                    () -> environment.library().join(joining, listen, via));
         }
     }
 

@@ -39,9 +39,10 @@ final class HostCloneReport {
                     .put("newCluster", cloned == null ? null : cloned.toString());
         });
         ArrayNode failed = result.putArray("failed");
-        clone.failures().forEach((group, failure) -> failed.addObject()
-                .put("group", group)
-                .put("problem", ErrorReport.of(failure).message()));
+        clone.failures()
+                .forEach((group, failure) -> failed.addObject()
+                        .put("group", group)
+                        .put("problem", ErrorReport.of(failure).message()));
         result.putArray("lost");
         result.putArray("next");
         return result;

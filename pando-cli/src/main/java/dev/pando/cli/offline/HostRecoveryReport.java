@@ -186,9 +186,10 @@ final class HostRecoveryReport {
             advance.addTo(node, outcome.members().machines(), outcome.action() == Action.RECOVER);
         });
         ArrayNode failed = result.putArray("failed");
-        recovery.failures().forEach((group, failure) -> failed.addObject()
-                .put("group", group)
-                .put("problem", ErrorReport.of(failure).message()));
+        recovery.failures()
+                .forEach((group, failure) -> failed.addObject()
+                        .put("group", group)
+                        .put("problem", ErrorReport.of(failure).message()));
         recovery.request().lost().forEach(result.putArray("lost")::add);
         nextCommands(recovery, givesUpOld).forEach(result.putArray("next")::add);
         return result;

@@ -40,8 +40,11 @@ final class ProcessMetrics implements Supplier<String> {
 
     /** @param groups match the names of the groups that get meters of their own */
     static ProcessMetrics of(Host host, List<Pattern> groups) {
-        return new ProcessMetrics(host.closed(), () -> new PandoHostMetrics(host).perGroup(name -> groups.stream()
-                .anyMatch(each -> each.matcher(name).matches())));
+        return new ProcessMetrics(
+                host.closed(),
+                () -> new PandoHostMetrics(host)
+                        .perGroup(name -> groups.stream()
+                                .anyMatch(each -> each.matcher(name).matches())));
     }
 
     @Override

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class Spawner {
     private static final String SHELL = "/bin/sh";
     private static final String SETSID = "/usr/bin/setsid";
-    private static final String ENV = "/usr/bin/env";
-    private static final List<String> UNBLOCK_SIGQUIT = List.of(ENV, "--default-signal=QUIT", "--");
 
     private final boolean hasShell = isProgram(SHELL);
     private final boolean hasOwnGroup = isProgram(SETSID) && !hasTerminal();
@@ -43,26 +41,10 @@ final class Spawner {
     }
 
     Child startCommand(List<String> command, long token) throws IOException {
-        List<String> wrapped = command;
-        if (hasShell) {
-            wrapped = withOriginalBytes(wrapped);
-            wrapped = withEmptySignalMask(wrapped);
-        }
-        ProcessBuilder builder = builder(wrapped);
+        ProcessBuilder builder = builder(hasShell ? withOriginalBytes(command) : command);
         builder.environment().put("PANDO_LOCK_TOKEN", Long.toString(token));
         Process process = start(builder.inheritIO());
         return new Child(process.toHandle(), process.onExit().thenApply(Process::exitValue));
-    }
-
-    /** The children of Java 17 start with SIGQUIT blocked. GNU env unblocks it, but reads a=b as an assignment. */
-    private static List<String> withEmptySignalMask(List<String> command) throws IOException {
-        if (command.get(0).contains("=") || !isProgram(ENV)) {
-            return command;
-        }
-        Process probe =
-                startQuietly(new ProcessBuilder(UNBLOCK_SIGQUIT)).onExit().join();
-        boolean envHasOption = probe.exitValue() == 0;
-        return envHasOption ? concat(UNBLOCK_SIGQUIT, command) : command;
     }
 
     private static Process startQuietly(ProcessBuilder builder) throws IOException {

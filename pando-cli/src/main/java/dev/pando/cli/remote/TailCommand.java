@@ -81,8 +81,10 @@ public final class TailCommand extends RemoteCommand implements FollowingCommand
 
     private static Map<String, String> kindsOf(PandoClient client) {
         Map<String, String> kinds = new HashMap<>();
-        client.status().machines().ifPresent(machines -> machines.details()
-                .forEach(machine -> kinds.put(machine.name(), machine.kind())));
+        client.status()
+                .machines()
+                .ifPresent(
+                        machines -> machines.details().forEach(machine -> kinds.put(machine.name(), machine.kind())));
         return kinds;
     }
 

@@ -53,11 +53,14 @@ abstract class ServiceCommand extends DataCommand {
 
     /** Returns the names of the cluster's services; empty if the member cannot name them, as a witness cannot. */
     final Optional<List<String>> serviceNames() {
-        return client().status().machines().map(MachinesStatus::details).map(machines -> machines.stream()
-                .filter(machine -> RemoteService.isService(machine.kind()))
-                .filter(machine -> !MachineState.RETIRED.matches(machine.state()))
-                .map(MachineStatus::name)
-                .toList());
+        return client().status()
+                .machines()
+                .map(MachinesStatus::details)
+                .map(machines -> machines.stream()
+                        .filter(machine -> RemoteService.isService(machine.kind()))
+                        .filter(machine -> !MachineState.RETIRED.matches(machine.state()))
+                        .map(MachineStatus::name)
+                        .toList());
     }
 
     final RemoteService open(String name) {

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * An output stream of this process, which may be a terminal. {@link System#console} cannot tell: up to Java 21 it also
- * depends on standard input, and from Java 22 it may exist without a terminal.
+ * An output stream of this process, which may be a terminal. {@link System#console} cannot tell, because it also
+ * depends on standard input.
  */
 enum StandardStream {
     OUT(1),
@@ -79,14 +79,8 @@ enum StandardStream {
     }
 
     /** Returns whether both standard input and standard output are terminals, which is all that Windows reveals. */
-    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal before Java 22
     private static boolean hasInteractiveConsole() {
         Console console = System.console();
-        try {
-            return console != null
-                    && (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return true; // before Java 22, a console is always a terminal
-        }
+        return console != null && console.isTerminal();
     }
 }

@@ -103,8 +103,10 @@ final class ServiceCalls {
             long bytes = service.decodedSizeOf(request).bytesOf(json) + DecodedBodies.buffersOf(json);
             return DecodedBodies.PROCESS.during(bytes, () -> use.apply(json));
         };
-        return exchange.withBody(maxBytes, context.bodies(), json -> CompletableFuture.completedFuture(json)
-                .thenComposeAsync(withinBudget, context.executor()));
+        return exchange.withBody(
+                maxBytes,
+                context.bodies(),
+                json -> CompletableFuture.completedFuture(json).thenComposeAsync(withinBudget, context.executor()));
     }
 
     private void read(Exchange exchange, JsonService.Request query) {

@@ -83,10 +83,12 @@ final class ServiceEndpoints {
         return context.within(served.calls.run(BuiltIn.describe(), Consistency.LOCAL))
                 .<JsonNode>thenApply(overview -> {
                     boolean hasData = !overview.path("data").asText().equals("none");
-                    overview.path("requests").forEach(request -> ((ObjectNode) request)
-                            .put(
-                                    "callable",
-                                    isCallable(served, request.path("name").asText(), exchange)));
+                    overview.path("requests")
+                            .forEach(request -> ((ObjectNode) request)
+                                    .put(
+                                            "callable",
+                                            isCallable(
+                                                    served, request.path("name").asText(), exchange)));
                     return ((ObjectNode) overview).put("browsable", isAdmin && hasData);
                 })
                 .exceptionally(failure -> Json.object()

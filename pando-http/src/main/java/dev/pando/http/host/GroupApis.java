@@ -111,12 +111,11 @@ public final class GroupApis {
 
     private ProblemException notRunning(String group) {
         HostedGroup replica = find(group);
-        String state =
-                switch (replica.state()) {
-                    case STARTING, RUNNING -> "is starting.";
-                    case STOPPED -> ("is stopped. " + replica.problem()).strip();
-                    case FAILED -> "has failed: " + replica.problem();
-                };
+        String state = switch (replica.state()) {
+            case STARTING, RUNNING -> "is starting.";
+            case STOPPED -> ("is stopped. " + replica.problem()).strip();
+            case FAILED -> "has failed: " + replica.problem();
+        };
         return new ProblemException(
                 Problem.REPLICA_NOT_RUNNING, "The replica of group '" + group + "' at " + host.address() + " " + state);
     }

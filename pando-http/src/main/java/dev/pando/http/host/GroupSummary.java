@@ -106,9 +106,10 @@ record GroupSummary(
         Json.putKnown(node, "term", status == null ? -1 : status.term());
         Json.putKnown(node, "commitIndex", status == null ? -1 : status.commitIndex());
         ArrayNode replicas = node.putArray("replicas");
-        members().stream().sorted(Comparator.comparing(MemberStatus::address)).forEach(each -> replicas.addObject()
-                .put("host", each.address())
-                .put("role", each.role()));
+        members().stream()
+                .sorted(Comparator.comparing(MemberStatus::address))
+                .forEach(
+                        each -> replicas.addObject().put("host", each.address()).put("role", each.role()));
         return node;
     }
 }

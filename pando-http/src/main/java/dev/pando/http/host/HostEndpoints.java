@@ -86,12 +86,13 @@ final class HostEndpoints {
         counts.put("inTrouble", all.stream().filter(GroupSummary::isInTrouble).count());
         List<String> connected = host.status().connectedHosts();
         ArrayNode hosts = node.putArray("hosts");
-        shares(all).forEach((address, share) -> hosts.addObject()
-                .put("address", address)
-                .put("connected", address.equals(host.address()) || connected.contains(address))
-                .put("replicas", share.replicas)
-                .put("leaders", share.leaders)
-                .put("unreachable", share.unreachable));
+        shares(all)
+                .forEach((address, share) -> hosts.addObject()
+                        .put("address", address)
+                        .put("connected", address.equals(host.address()) || connected.contains(address))
+                        .put("replicas", share.replicas)
+                        .put("leaders", share.leaders)
+                        .put("unreachable", share.unreachable));
         StatusJson.addAccess(node, exchange.rights());
         exchange.respond(node);
     }

@@ -1,7 +1,6 @@
 package dev.pando.jdbc.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
@@ -39,8 +38,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sends concurrent requests through HikariCP, and interrupts, cancels, aborts and leaks them at random steps. A seed
- * fixes each request's {@link Plan}, but not the order of the threads. {@link Contract} says what must hold. Virtual
- * threads need JDK 21, and {@code -Dpando.seed=N -Dpando.seeds=COUNT} chooses other seeds.
+ * fixes each request's {@link Plan}, but not the order of the threads. {@link Contract} says what must hold.
+ * {@code -Dpando.seed=N -Dpando.seeds=COUNT} chooses other seeds.
  */
 @Tag("slow")
 @Tag("real-clock")
@@ -74,14 +73,8 @@ final class PoolFaultsTest {
         PLATFORM,
         VIRTUAL;
 
-        ThreadFactory factory() throws ReflectiveOperationException {
-            if (this == PLATFORM) {
-                return Thread::new;
-            }
-            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-            return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
-                    .getMethod("factory")
-                    .invoke(builder);
+        ThreadFactory factory() {
+            return this == PLATFORM ? Thread::new : Thread.ofVirtual().factory();
         }
     }
 
@@ -102,7 +95,6 @@ final class PoolFaultsTest {
     @MethodSource("cases")
     void disturbedRequestsStoreExactlyWhatWasAcknowledgedAndLeakNothing(
             Database database, boolean autoCommit, Threads threads, int seed) throws Exception {
-        assumeTrue(threads == Threads.PLATFORM || Runtime.version().feature() >= 21, "needs virtual threads");
         Contract contract = new Contract(database);
         List<String> urls = database.start(dir);
         try {

@@ -150,9 +150,10 @@ public final class JoinBenchCommand implements Callable<Integer> {
         if (load.json()) {
             environment.out().println(Json.line(result));
         } else {
-            result.properties().forEach(field -> environment
-                    .out()
-                    .println(String.format(Locale.ROOT, "%-18s %s", field.getKey(), field.getValue())));
+            result.properties()
+                    .forEach(field -> environment
+                            .out()
+                            .println(String.format(Locale.ROOT, "%-18s %s", field.getKey(), field.getValue())));
         }
         environment.out().flush();
         return result.path("during").path("failed").asLong() == 0 ? ExitCode.OK : ExitCode.FAILED;

@@ -108,8 +108,10 @@ final class LocalMembers implements LoadedCluster {
     /** Waits until all members have applied what the leader has applied. */
     void awaitApplied() throws InterruptedException {
         long index = members.get(leader()).status().appliedIndex();
-        Await.until(() -> "all members have caught up", TIMEOUT, () -> members.stream()
-                .allMatch(member -> member.status().appliedIndex() >= index));
+        Await.until(
+                () -> "all members have caught up",
+                TIMEOUT,
+                () -> members.stream().allMatch(member -> member.status().appliedIndex() >= index));
     }
 
     @Override

@@ -111,7 +111,9 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         }
         try (Workspace workspace = load.workspace();
                 LocalMembers cluster = LocalMembers.grow(
-                        members, workspace, number -> ReplicatedMap.register(tuning.options(), BenchCommand.MAP)
+                        members,
+                        workspace,
+                        number -> ReplicatedMap.register(tuning.options(), BenchCommand.MAP)
                                 .compaction(triggers.get(number)))) {
             Report report = new Run(cluster, triggers, new ProgressLog(environment)).run();
             environment.out().print(load.json() ? Json.line(report.json()) + System.lineSeparator() : report.text());

@@ -179,13 +179,14 @@ public final class Cluster extends Processes {
 
     /** The leader according to a running member; empty if it knows none or no member responds within a few seconds. */
     public Optional<Leader> leaderNow() {
-        return anyStatus().flatMap(status -> members().stream()
-                .filter(MemberProcess::isRunning)
-                .filter(member -> status.leader()
-                        .map(id -> id.toString().equals(member.id()))
-                        .orElse(false))
-                .findFirst()
-                .map(member -> new Leader(member, status.term())));
+        return anyStatus()
+                .flatMap(status -> members().stream()
+                        .filter(MemberProcess::isRunning)
+                        .filter(member -> status.leader()
+                                .map(id -> id.toString().equals(member.id()))
+                                .orElse(false))
+                        .findFirst()
+                        .map(member -> new Leader(member, status.term())));
     }
 
     /** The cluster status as reported by the leader; empty if the response does not come from a leader. */

@@ -87,10 +87,13 @@ public final class HostCluster extends Processes {
         launch(host, "host", List.of("--join", String.join(",", others)));
         host.awaitUp(TIMEOUT);
         try (PandoClient client = connect(others)) {
-            Await.until(() -> host + " has joined the fleet", TIMEOUT, () -> client.groups().list().fleet().stream()
-                    .flatMap(fleet -> fleet.hosts().stream())
-                    .anyMatch(state -> state.address().equals(host.address())
-                            && state.condition().equals("ok")));
+            Await.until(
+                    () -> host + " has joined the fleet",
+                    TIMEOUT,
+                    () -> client.groups().list().fleet().stream()
+                            .flatMap(fleet -> fleet.hosts().stream())
+                            .anyMatch(state -> state.address().equals(host.address())
+                                    && state.condition().equals("ok")));
         }
         return host;
     }
@@ -122,13 +125,17 @@ public final class HostCluster extends Processes {
     /** Waits until a running host is the controller, and returns it. */
     public MemberProcess awaitController() throws InterruptedException {
         try (PandoClient client = connect(runningAddresses())) {
-            return Await.value(() -> "the fleet has a controller", TIMEOUT, () -> client.groups()
-                    .list()
-                    .fleet()
-                    .flatMap(Fleet::controller)
-                    .flatMap(address -> members().stream()
-                            .filter(host -> host.isRunning() && host.address().equals(address))
-                            .findAny()));
+            return Await.value(
+                    () -> "the fleet has a controller",
+                    TIMEOUT,
+                    () -> client.groups()
+                            .list()
+                            .fleet()
+                            .flatMap(Fleet::controller)
+                            .flatMap(address -> members().stream()
+                                    .filter(host ->
+                                            host.isRunning() && host.address().equals(address))
+                                    .findAny()));
         }
     }
 
@@ -181,8 +188,11 @@ public final class HostCluster extends Processes {
     /** Waits until every shard has a leader, without which a rebalance or drain would skip it. */
     public void awaitLeaders() throws InterruptedException {
         try (PandoClient client = connect(runningAddresses())) {
-            Await.until(() -> "every shard has a leader", TIMEOUT, () -> client.groups().list().groups().stream()
-                    .allMatch(group -> group.leader().isPresent()));
+            Await.until(
+                    () -> "every shard has a leader",
+                    TIMEOUT,
+                    () -> client.groups().list().groups().stream()
+                            .allMatch(group -> group.leader().isPresent()));
         }
     }
 

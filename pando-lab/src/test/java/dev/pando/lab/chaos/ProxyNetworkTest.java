@@ -37,15 +37,19 @@ final class ProxyNetworkTest {
                     .orElseThrow();
 
             network.cut(other, leader); // the leader can send but not receive
-            Await.until(() -> "no member leads", RealClock.TIMEOUT, () -> cluster.status()
-                    .isEmpty());
+            Await.until(
+                    () -> "no member leads",
+                    RealClock.TIMEOUT,
+                    () -> cluster.status().isEmpty());
 
             network.heal();
             assertThat(cluster.leader().term()).isPositive();
 
             network.cut(leader, other);
-            Await.until(() -> "no member leads", RealClock.TIMEOUT, () -> cluster.status()
-                    .isEmpty());
+            Await.until(
+                    () -> "no member leads",
+                    RealClock.TIMEOUT,
+                    () -> cluster.status().isEmpty());
             network.heal();
             assertThat(cluster.leader().term()).isPositive();
         }

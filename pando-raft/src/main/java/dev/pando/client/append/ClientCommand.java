@@ -19,7 +19,7 @@ public final class ClientCommand<R> extends ClientAppend {
     private final int requiredLevel;
     private final int requiredVersion;
     private final boolean isUrgent;
-    private final int caller = (int) Thread.currentThread().getId();
+    private final int caller = (int) Thread.currentThread().threadId();
     private final Function<byte[], R> decoder;
     private final CompletableFuture<R> result;
     private final @Nullable CallTimes times;

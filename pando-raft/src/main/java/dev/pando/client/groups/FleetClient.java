@@ -275,8 +275,9 @@ public final class FleetClient {
 
     /** Returns whether the groups of an ensure exist, with enough voters. */
     public CompletableFuture<Boolean> isComplete(Goal ensure) {
-        return survey(List.of(), ensure.names()).thenApply(survey -> ensure.names().stream()
-                .allMatch(name -> CreationPlan.isComplete(ensure, survey, name)));
+        return survey(List.of(), ensure.names())
+                .thenApply(survey ->
+                        ensure.names().stream().allMatch(name -> CreationPlan.isComplete(ensure, survey, name)));
     }
 
     /** Commits a command, after {@link #enrol}. Returns false if what it was to remove or cancel was gone. */

@@ -141,8 +141,8 @@ public final class FleetRepairs {
         Census census = survey.census();
         return upgradedDirectory(census)
                 .thenCompose(directory -> client.commit(decision(name, cluster, directory)))
-                .thenCompose(
-                        done -> Async.forAll(usable, host -> census.call(host, new Request.Untrash(name, cluster))))
+                .thenCompose(done ->
+                        Async.forAll(usable, host -> census.call(host, new Request.Untrash(name, cluster))))
                 .thenCompose(done -> awaitUnfenced(name, cluster));
     }
 

@@ -243,8 +243,9 @@ final class CopyDetector {
 
     private CompletableFuture<Boolean> isAnyInFleet(List<String> addresses, Predicate<HostInfo> test) {
         ClusterId fleet = fleet();
-        return Census.take(hosts, addresses, other -> false).thenApply(census -> census.found().stream()
-                .anyMatch(other -> other.fleet().equals(fleet) && test.test(other)));
+        return Census.take(hosts, addresses, other -> false)
+                .thenApply(census ->
+                        census.found().stream().anyMatch(other -> other.fleet().equals(fleet) && test.test(other)));
     }
 
     private CompletableFuture<Void> dispute(HostInfo rebuilt, List<Origin.Relocation> moved) {

@@ -150,7 +150,8 @@ final class DirectCalls {
 
     private static CompletableFuture<Boolean> isAbsent(Hosts hosts, List<String> addresses, String name) {
         Request.Inspect inspect = new Request.Inspect(List.of(name), /* after= */ "");
-        return Async.forAll(addresses, address -> hosts.call(address, inspect)).thenApply(pages -> pages.stream()
-                .allMatch(each -> each.page().replicas().isEmpty()));
+        return Async.forAll(addresses, address -> hosts.call(address, inspect))
+                .thenApply(pages ->
+                        pages.stream().allMatch(each -> each.page().replicas().isEmpty()));
     }
 }

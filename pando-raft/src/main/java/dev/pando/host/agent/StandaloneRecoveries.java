@@ -188,9 +188,10 @@ final class StandaloneRecoveries {
     }
 
     private CompletableFuture<Boolean> runsPredecessor(String address, List<Request.Successor> successors) {
-        return calls.callAsClient(address, new Request.Screen()).thenApply(evidence -> successors.stream()
-                .flatMap(successor -> successor.predecessors().stream())
-                .anyMatch(evidence.commitIndexes()::containsKey));
+        return calls.callAsClient(address, new Request.Screen())
+                .thenApply(evidence -> successors.stream()
+                        .flatMap(successor -> successor.predecessors().stream())
+                        .anyMatch(evidence.commitIndexes()::containsKey));
     }
 
     private void raiseOnNewSide(String address, List<Recovered> found) {

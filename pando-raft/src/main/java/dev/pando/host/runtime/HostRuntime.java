@@ -239,12 +239,11 @@ public final class HostRuntime {
         if (view == null) {
             return new Verdict.Refusal(Verdict.Code.UNKNOWN_GROUP, Failures.messageOf(replicas.unknown(group)));
         }
-        String state =
-                switch (view.state()) {
-                    case STARTING, RUNNING -> "is starting or stopping. Retry shortly.";
-                    case STOPPED -> view.problem().isEmpty() ? "is closed." : "is stopped. " + view.problem();
-                    case FAILED -> "has failed: " + view.problem();
-                };
+        String state = switch (view.state()) {
+            case STARTING, RUNNING -> "is starting or stopping. Retry shortly.";
+            case STOPPED -> view.problem().isEmpty() ? "is closed." : "is stopped. " + view.problem();
+            case FAILED -> "has failed: " + view.problem();
+        };
         return new Verdict.Refusal(
                 Verdict.Code.CLOSED, "The replica of group '" + group + "' at " + address() + " " + state);
     }

@@ -44,7 +44,7 @@ final class JvmThreadProbe implements ThreadProbe {
     /** The time is unknown for a virtual thread, and in a runtime image without {@code java.management}. */
     private static long cpuNanos(Thread thread) {
         try {
-            return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+            return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
         } catch (UnsupportedOperationException | LinkageError e) {
             return UNKNOWN;
         }

@@ -16,7 +16,6 @@ public final class PendingBytesLimiter {
     private final BlockingGuard guard;
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Not a monitor, because a virtual thread that waits on one keeps its carrier thread before JDK 24. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();

@@ -16,7 +16,7 @@ public final class PendingCommand<R> extends PendingAppend<R> implements TimedCa
     private final Target<?, R> target;
     private final boolean isUrgent;
     private final @Nullable CallTimes times;
-    private final int caller = (int) Thread.currentThread().getId();
+    private final int caller = (int) Thread.currentThread().threadId();
 
     /** What all commands for one state machine of a member share. */
     public static final class Target<C, R> {

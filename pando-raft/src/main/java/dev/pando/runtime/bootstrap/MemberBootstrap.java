@@ -515,8 +515,9 @@ public final class MemberBootstrap {
                 .filter(server -> !server.id().equals(node.self()))
                 .map(Server::address)
                 .toList();
-        CompletableFuture<?> unused = environment.screen(peers).thenRun(() -> node.loop()
-                .execute(() -> {
+        CompletableFuture<?> unused = environment
+                .screen(peers)
+                .thenRun(() -> node.loop().execute(() -> {
                     RollbackCheck check = environment.rollbackCheck();
                     if (check.rejectsOnlyVoter(stored, node.self())) {
                         node.fail(check.failure());

@@ -48,8 +48,8 @@ record MemberShutdown(
         MemberLoops loops = resources.loops();
         // Pass through each loop that uses the disk, so that its queued work finishes before the data is closed.
         Executor afterMachines = components.machines == null ? loops.machines : components.machines::closeInstances;
-        afterMachines.execute(
-                () -> loops.snapshots.execute(() -> loops.reader.execute(() -> loops.writer.execute(() -> {
+        afterMachines.execute(() ->
+                loops.snapshots.execute(() -> loops.reader.execute(() -> loops.writer.execute(() -> {
                     closeData(saveCommitIndex);
                     loops.callbacks.execute(() -> {
                         loops.close();

@@ -175,9 +175,10 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
     /** A catalog is permanent, so none is recorded while a member or the log contradicts it. */
     private @Nullable String obstacleTo(List<CatalogEntry> derived, @Nullable MachineProgress progress) {
         boolean acceptsMixedLog = node.config().options().acceptsMixedLog();
-        Optional<Server> disagreeing = members.anyDisagreeing(registry.isRaw()).or(() -> derived.stream()
-                .flatMap(entry -> members.anyWithOtherKind(entry).stream())
-                .findFirst());
+        Optional<Server> disagreeing = members.anyDisagreeing(registry.isRaw())
+                .or(() -> derived.stream()
+                        .flatMap(entry -> members.anyWithOtherKind(entry).stream())
+                        .findFirst());
         if (disagreeing.isPresent()) {
             return "The member at " + disagreeing.get().address() + " has other state machines than the leader."
                     + " Register the same state machines on all members.";

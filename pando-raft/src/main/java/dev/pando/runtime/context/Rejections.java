@@ -70,14 +70,13 @@ public final class Rejections {
     }
 
     public Packet.Refusal of(Outcome.Refused refused) {
-        Packet.Refusal.Code code =
-                switch (refused.reason()) {
-                    case NOT_LEADER -> Packet.Refusal.Code.NOT_LEADER;
-                    // Retrying cannot fix a change that would lose the quorum: an operator has to decide.
-                    case IMPOSSIBLE, WOULD_LOSE_QUORUM -> Packet.Refusal.Code.INVALID;
-                    case STALE_CONFIGURATION -> Packet.Refusal.Code.STALE;
-                    default -> Packet.Refusal.Code.BUSY;
-                };
+        Packet.Refusal.Code code = switch (refused.reason()) {
+            case NOT_LEADER -> Packet.Refusal.Code.NOT_LEADER;
+            // Retrying cannot fix a change that would lose the quorum: an operator has to decide.
+            case IMPOSSIBLE, WOULD_LOSE_QUORUM -> Packet.Refusal.Code.INVALID;
+            case STALE_CONFIGURATION -> Packet.Refusal.Code.STALE;
+            default -> Packet.Refusal.Code.BUSY;
+        };
         return new Packet.Refusal(code, leaderAddress().orElse(null), refused.detail());
     }
 

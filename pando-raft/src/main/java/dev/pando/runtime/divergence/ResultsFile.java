@@ -210,7 +210,7 @@ final class ResultsFile {
 
     private static int crc(ByteBuffer buffer, int from, int to) {
         CRC32C crc = new CRC32C();
-        crc.update(buffer.array(), from, to - from);
+        crc.update(buffer.slice(from, to - from));
         return (int) crc.getValue();
     }
 }

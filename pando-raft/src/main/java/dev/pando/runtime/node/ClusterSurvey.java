@@ -260,8 +260,9 @@ final class ClusterSurvey {
         }
         List<Status.MemberStatus> blocked = followingVoters(members, this::cannotStore);
         boolean hasQuorum = blocked.isEmpty()
-                || Quorum.isQuorum(node.configuration(), id -> blocked.stream()
-                        .noneMatch(member -> member.id().equals(id)));
+                || Quorum.isQuorum(
+                        node.configuration(),
+                        id -> blocked.stream().noneMatch(member -> member.id().equals(id)));
         return hasQuorum
                 ? ""
                 : "Too few voters can store entries for a quorum. Check the disks of: " + describe(blocked) + ".";

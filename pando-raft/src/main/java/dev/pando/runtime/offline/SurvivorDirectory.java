@@ -62,12 +62,11 @@ record SurvivorDirectory(
     /** Rejects a member whose state shows that its data is incomplete. */
     void checkState(Identity identity) {
         if (identity.state() != Identity.State.ESTABLISHED && !identity.isDisplaced()) {
-            String why =
-                    switch (identity.state()) {
-                        case REMOVED -> " was removed from its cluster, or left it, so its data lacks later commits.";
-                        case LACKING -> " lacks entries that it had acknowledged.";
-                        default -> " has not joined a cluster yet, so it has no data to recover.";
-                    };
+            String why = switch (identity.state()) {
+                case REMOVED -> " was removed from its cluster, or left it, so its data lacks later commits.";
+                case LACKING -> " lacks entries that it had acknowledged.";
+                default -> " has not joined a cluster yet, so it has no data to recover.";
+            };
             boolean hasData = identity.state() == Identity.State.REMOVED || identity.state() == Identity.State.LACKING;
             String lastResort =
                     hasData ? " If none is left, write a backup of this one with `pando export`, and restore it." : "";

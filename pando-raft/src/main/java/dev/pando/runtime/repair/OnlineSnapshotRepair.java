@@ -110,11 +110,14 @@ final class OnlineSnapshotRepair {
      * copied snapshot must reach, does not change.
      */
     private void beginAfterWriter(CorruptLogException corruption) {
-        resources.loops().writer.execute(() -> node.loop().execute(() -> {
-            if (corruption.equals(activeCorruption)) {
-                proceed();
-            }
-        }));
+        resources
+                .loops()
+                .writer
+                .execute(() -> node.loop().execute(() -> {
+                    if (corruption.equals(activeCorruption)) {
+                        proceed();
+                    }
+                }));
     }
 
     /**

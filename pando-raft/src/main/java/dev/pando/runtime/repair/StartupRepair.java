@@ -270,9 +270,11 @@ public final class StartupRepair {
     }
 
     private Connection dial(String address, ConnectionHandler handler) {
-        return handshakes.connect(address, hello, handler, (stated, events) -> environment
-                .transport()
-                .connect(address, stated, LoopHandlers.on(loop, events)));
+        return handshakes.connect(
+                address,
+                hello,
+                handler,
+                (stated, events) -> environment.transport().connect(address, stated, LoopHandlers.on(loop, events)));
     }
 
     /** Tracks the progress of a {@link RangeFetch}, and continues or ends the repair when the fetch finishes. */

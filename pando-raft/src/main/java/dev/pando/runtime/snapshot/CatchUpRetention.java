@@ -48,8 +48,11 @@ final class CatchUpRetention {
         if (catchingUp.isEmpty() && followers.isEmpty()) {
             return;
         }
-        catchingUp.keySet().removeIf(member -> followers.stream()
-                .noneMatch(follower -> follower.member().equals(member) && isStillBehind(follower, snapshotIndex)));
+        catchingUp
+                .keySet()
+                .removeIf(member -> followers.stream()
+                        .noneMatch(follower ->
+                                follower.member().equals(member) && isStillBehind(follower, snapshotIndex)));
         for (FollowerStatus follower : followers) {
             if (follower.state() == FollowerStatus.State.SNAPSHOT
                     && isPresent(follower)

@@ -97,8 +97,9 @@ public final class SkipHandler {
         } else if (obstacle != null) {
             reply.accept(Rejections.response(requestId, isBehind ? Code.BUSY : Code.INVALID, obstacle));
         } else {
-            start.get().whenComplete((done, failure) -> node.loop()
-                    .execute(() -> reply.accept(response(requestId, failure))));
+            start.get()
+                    .whenComplete(
+                            (done, failure) -> node.loop().execute(() -> reply.accept(response(requestId, failure))));
         }
     }
 

@@ -445,8 +445,9 @@ public final class StateMachineRunner
     /** Called by any thread. */
     public Map<String, Usage> usage() {
         Map<String, Usage> byName = new TreeMap<>();
-        machines.all().forEach(machine -> machine.usage()
-                .ifPresent(usage -> byName.put(machine.type().name(), usage)));
+        machines.all()
+                .forEach(machine -> machine.usage()
+                        .ifPresent(usage -> byName.put(machine.type().name(), usage)));
         return Collections.unmodifiableMap(byName);
     }
 

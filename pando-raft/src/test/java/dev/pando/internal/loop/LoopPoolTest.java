@@ -220,9 +220,11 @@ final class LoopPoolTest {
         EventLoop sibling = loop(pool);
         EventLoop unrelated = loop(pool(1, Mode.BLOCKING));
 
-        threadOf(loop(pool), () -> assertThat(
-                        List.of(sibling.needsCurrentThread(), sibling.isRunningHere(), unrelated.needsCurrentThread()))
-                .containsExactly(true, false, false));
+        threadOf(
+                loop(pool),
+                () -> assertThat(List.of(
+                                sibling.needsCurrentThread(), sibling.isRunningHere(), unrelated.needsCurrentThread()))
+                        .containsExactly(true, false, false));
     }
 
     @Test

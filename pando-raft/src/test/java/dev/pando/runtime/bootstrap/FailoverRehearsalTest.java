@@ -50,7 +50,7 @@ final class FailoverRehearsalTest {
             new FailoverRehearsal(() -> false).run();
             recording.dump(dir.resolve("events.jfr"));
         }
-        long self = Thread.currentThread().getId();
+        long self = Thread.currentThread().threadId();
         assertThat(RecordingFile.readAllEvents(dir.resolve("events.jfr")))
                 .filteredOn(event -> event.getEventType().getName().startsWith("dev.pando."))
                 .noneMatch(event -> event.getThread().getJavaThreadId() == self);

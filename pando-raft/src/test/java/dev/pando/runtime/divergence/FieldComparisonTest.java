@@ -43,8 +43,9 @@ final class FieldComparisonTest {
 
     private static void assertBothFind(long index, Instance<?> one, Instance<?> other) {
         for (PeerComparison view : List.of(one.compareWith(other), other.compareWith(one))) {
-            assertThat(view.firstMismatch()).isNotNull().satisfies(range -> assertThat(index)
-                    .isBetween(range.fromIndex(), range.toIndex()));
+            assertThat(view.firstMismatch())
+                    .isNotNull()
+                    .satisfies(range -> assertThat(index).isBetween(range.fromIndex(), range.toIndex()));
         }
     }
 

@@ -39,8 +39,9 @@ final class PeerComparisonTest {
     }
 
     private void assertFoundOnly(long index) {
-        assertThat(found).singleElement().satisfies(range -> assertThat(index)
-                .isBetween(range.fromIndex(), range.toIndex()));
+        assertThat(found)
+                .singleElement()
+                .satisfies(range -> assertThat(index).isBetween(range.fromIndex(), range.toIndex()));
     }
 
     @ParameterizedTest

@@ -129,9 +129,10 @@ final class QueryResponderTest {
         healthy.responder.admit(QUERY).respond(List.of(LARGE_RESULT));
         runASecond();
 
-        assertThat(healthy.sent.get(0)).isInstanceOfSatisfying(Packet.Refused.class, refused -> assertThat(
-                        refused.refusal().code())
-                .isEqualTo(Packet.Refusal.Code.BUSY));
+        assertThat(healthy.sent.get(0))
+                .isInstanceOfSatisfying(
+                        Packet.Refused.class,
+                        refused -> assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.BUSY));
         assertThat(healthy.sent).hasSize(3).endsWith(smallResult, LARGE_RESULT);
         assertThat(process.freeBytes()).isEqualTo(Packet.QueryReply.MAX_BYTES);
     }

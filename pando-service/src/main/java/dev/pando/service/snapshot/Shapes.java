@@ -117,13 +117,12 @@ final class Shapes {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // Locale.of needs Java 19
         public Object read(@Nullable Object initial, GraphReader in) throws IOException {
             String first = in.readTag();
             List<@Nullable Object> rest = in.readRest(List.of(text));
             return rest.isEmpty()
                     ? Locale.forLanguageTag(first)
-                    : new Locale(first, String.valueOf(rest.get(0)), String.valueOf(rest.get(1)));
+                    : Locale.of(first, String.valueOf(rest.get(0)), String.valueOf(rest.get(1)));
         }
     }
 

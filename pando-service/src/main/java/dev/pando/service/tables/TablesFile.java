@@ -102,8 +102,10 @@ public final class TablesFile {
                 throw new IOException("It has format " + format + ". Run the release that wrote it.");
             }
             readSection(in, store, row -> store.write(List.of(row)));
-            readSection(in, store, row -> store.records()
-                    .write(Map.of(new String(row.key(), US_ASCII), row.value()), List.of()));
+            readSection(
+                    in,
+                    store,
+                    row -> store.records().write(Map.of(new String(row.key(), US_ASCII), row.value()), List.of()));
         }
     }
 

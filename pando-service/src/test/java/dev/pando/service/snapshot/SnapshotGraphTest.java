@@ -34,9 +34,10 @@ final class SnapshotGraphTest {
         List<Collection<String>> bags = List.of(
                 new ArrayDeque<>(words), new TreeSet<>(words), new LinkedHashSet<>(words), new PriorityQueue<>(words));
         Bags restored = Snapshots.restoredAfter(Bags::new, state -> state.all.addAll(bags));
-        assertThat(restored.all).zipSatisfy(bags, (copy, bag) -> assertThat(copy)
-                .hasSameClassAs(bag)
-                .containsExactlyElementsOf(bag));
+        assertThat(restored.all)
+                .zipSatisfy(
+                        bags,
+                        (copy, bag) -> assertThat(copy).hasSameClassAs(bag).containsExactlyElementsOf(bag));
     }
 
     static final class Ranking {

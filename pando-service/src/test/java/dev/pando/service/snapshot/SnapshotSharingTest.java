@@ -120,8 +120,10 @@ final class SnapshotSharingTest {
     @Test
     void differentRecordsKeepSharingTheirTextAndList() throws IOException {
         List<String> tags = List.of("a", "b");
-        Hall restored = restoredAfter(Hall::new, state -> IntStream.range(0, 2_000)
-                .forEach(id -> state.unread.add(new Notice(id, "text " + id % 1_000, tags))));
+        Hall restored = restoredAfter(
+                Hall::new,
+                state -> IntStream.range(0, 2_000)
+                        .forEach(id -> state.unread.add(new Notice(id, "text " + id % 1_000, tags))));
         for (int id = 0; id < 1_000; id++) {
             assertThat(restored.unread.get(id).text())
                     .isSameAs(restored.unread.get(id + 1_000).text());

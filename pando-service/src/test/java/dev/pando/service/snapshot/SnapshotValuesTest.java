@@ -68,7 +68,6 @@ final class SnapshotValuesTest {
         return new Case(factory::get, values);
     }
 
-    @SuppressWarnings("deprecation") // Locale.of needs Java 19
     static Stream<Case> cases() {
         return Stream.of(
                 of(() -> new Box<String>() {}, Arrays.asList(null, "", " a ", "\0\n\"\\", "\ud83d", "é😀")),
@@ -94,7 +93,7 @@ final class SnapshotValuesTest {
                                         "en-a-bb-x-c")
                                 .map(Locale::forLanguageTag)
                                 .toList()),
-                of(() -> new Box<Locale>() {}, List.of(new Locale("en-US"))),
+                of(() -> new Box<Locale>() {}, List.of(Locale.of("en-US"))),
                 of(() -> new Box<Instant>() {}, List.of(Instant.MIN, Instant.MAX)),
                 of(() -> new Box<Duration>() {}, List.of(Duration.ofNanos(-1))),
                 of(() -> new Box<Year>() {}, List.of(Year.of(5), Year.of(10_000))),

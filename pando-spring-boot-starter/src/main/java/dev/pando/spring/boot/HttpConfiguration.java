@@ -48,8 +48,9 @@ class HttpConfiguration {
         List<Service> services =
                 new ArrayList<>(handlers.orderedStream().map(Handlers::service).toList());
         if (DataSourceOrder.driverUrl(context.getEnvironment()) != null
-                && services.stream().noneMatch(service -> service.name()
-                        .equals(PandoDriver.service().name()))) {
+                && services.stream()
+                        .noneMatch(service ->
+                                service.name().equals(PandoDriver.service().name()))) {
             services.add(PandoDriver.service());
         }
         HttpOptions options =

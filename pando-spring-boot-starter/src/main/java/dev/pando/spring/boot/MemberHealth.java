@@ -33,12 +33,11 @@ record MemberHealth(String status, Map<String, Object> details) {
         if (readiness.state() != Readiness.State.READY) {
             details.put("trouble", readiness.summary()); // the application may show the details to every caller
         }
-        String code =
-                switch (readiness.state()) {
-                    case READY -> "UP";
-                    case STOPPED, HALTED -> "DOWN";
-                    case DISK_UNWRITABLE, NO_QUORUM, RESTORING, CATCHING_UP, STUCK, INCOMPATIBLE -> "OUT_OF_SERVICE";
-                };
+        String code = switch (readiness.state()) {
+            case READY -> "UP";
+            case STOPPED, HALTED -> "DOWN";
+            case DISK_UNWRITABLE, NO_QUORUM, RESTORING, CATCHING_UP, STUCK, INCOMPATIBLE -> "OUT_OF_SERVICE";
+        };
         return new MemberHealth(code, details);
     }
 }

@@ -79,11 +79,12 @@ final class ActuatorTest {
 
     @Test
     void theMemberIsMeasured() {
-        application().run(context -> assertThat(context.getBean(MeterRegistry.class)
-                        .get("pando.term")
-                        .gauge()
-                        .value())
-                .isGreaterThanOrEqualTo(1));
+        application()
+                .run(context -> assertThat(context.getBean(MeterRegistry.class)
+                                .get("pando.term")
+                                .gauge()
+                                .value())
+                        .isGreaterThanOrEqualTo(1));
     }
 
     @ParameterizedTest
@@ -105,11 +106,13 @@ final class ActuatorTest {
                             ? new Readiness(state, "The reason.")
                             : method.invoke(member, arguments));
 
-            application().withBean(Member.class, () -> unready).run(context -> assertThat(health(context, "pando"))
-                    .hasFieldOrPropertyWithValue("status.code", expected)
-                    .extracting("details", InstanceOfAssertFactories.MAP)
-                    .containsEntry("trouble", unready.readiness().summary())
-                    .doesNotContainValue("The reason."));
+            application()
+                    .withBean(Member.class, () -> unready)
+                    .run(context -> assertThat(health(context, "pando"))
+                            .hasFieldOrPropertyWithValue("status.code", expected)
+                            .extracting("details", InstanceOfAssertFactories.MAP)
+                            .containsEntry("trouble", unready.readiness().summary())
+                            .doesNotContainValue("The reason."));
         }
     }
 }

@@ -125,9 +125,10 @@ final class ConfiguredTlsTest {
 
     @Test
     void aBundleMustExistAndHaveATrustStore() {
-        application("pando.tls.bundle=raft").run(context -> assertThat(context.getStartupFailure())
-                .rootCause()
-                .hasMessageContaining("There is no SSL bundle named 'raft'."));
+        application("pando.tls.bundle=raft")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .hasMessageContaining("There is no SSL bundle named 'raft'."));
         application(
                         "pando.tls.bundle=raft",
                         "spring.ssl.bundle.jks.raft.keystore.location="

@@ -169,8 +169,9 @@ final class HttpServerBeanTest {
     /** The server rejects the address before it binds it. */
     @Test
     void unprotectedAddressIsRejectedWithThePropertiesToSet() {
-        application("pando.http.listen=0.0.0.0:0").run(context -> assertThat(context)
-                .getFailure()
-                .hasMessageContaining("Set pando.http.token-file or pando.tls, or listen on loopback"));
+        application("pando.http.listen=0.0.0.0:0")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("Set pando.http.token-file or pando.tls, or listen on loopback"));
     }
 }

@@ -139,8 +139,9 @@ final class LockAdaptersTest {
     @Test
     void annotatedTaskRunsInOneApplication() {
         for (String id : List.of("a", "b")) {
-            application.withUserConfiguration(Job.class).run(context -> context.getBean(Job.class)
-                    .run(() -> events.add(id)));
+            application
+                    .withUserConfiguration(Job.class)
+                    .run(context -> context.getBean(Job.class).run(() -> events.add(id)));
         }
         assertThat(events).containsExactly("a");
     }

@@ -28,7 +28,8 @@ final class SimulatedClients {
 
     private static <T> T proxy(Class<T> type, Map<String, UnaryOperator<Object>> methods) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> methods.get(method.getName())
-                        .apply(arguments[0])));
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> methods.get(method.getName()).apply(arguments[0])));
     }
 }

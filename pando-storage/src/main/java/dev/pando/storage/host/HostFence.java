@@ -43,24 +43,23 @@ public record HostFence(Kind kind, String otherHost, List<MemberId> originals) {
                     + " Stop the host, and run that command again.";
         }
         String unfence = "pando groups unfence " + address + " --via " + address;
-        String reason =
-                switch (kind) {
-                    case COPY ->
-                        "host " + otherHost + " has taken its place, with another copy of the same data directory."
-                                + " Stop this host, and set its directory aside. If the other host is permanently"
-                                + " gone, run: " + unfence;
-                    case DISPUTED ->
-                        "host " + otherHost + " has rebuilt its fleet from a data directory at a new address."
-                                + " If that was a rehearsal on a copy, start the original hosts, and this host resumes."
-                                + " If it was a real recovery, run: pando groups give-up-old --via " + otherHost;
-                    case REBUILT_COPY ->
-                        "its fleet was rebuilt from a copy, and the original fleet is running."
-                                + " Its data is kept. If the original fleet is permanently gone, run: " + unfence;
-                    case UNREADABLE ->
-                        "its directory has an unreadable record of a fence."
-                                + " Make sure that the directory is no copy and that its disk has space, then run: "
-                                + unfence;
-                };
+        String reason = switch (kind) {
+            case COPY ->
+                "host " + otherHost + " has taken its place, with another copy of the same data directory."
+                        + " Stop this host, and set its directory aside. If the other host is permanently"
+                        + " gone, run: " + unfence;
+            case DISPUTED ->
+                "host " + otherHost + " has rebuilt its fleet from a data directory at a new address."
+                        + " If that was a rehearsal on a copy, start the original hosts, and this host resumes."
+                        + " If it was a real recovery, run: pando groups give-up-old --via " + otherHost;
+            case REBUILT_COPY ->
+                "its fleet was rebuilt from a copy, and the original fleet is running."
+                        + " Its data is kept. If the original fleet is permanently gone, run: " + unfence;
+            case UNREADABLE ->
+                "its directory has an unreadable record of a fence."
+                        + " Make sure that the directory is no copy and that its disk has space, then run: "
+                        + unfence;
+        };
         return "Host " + address + " is fenced, because " + reason;
     }
 }

@@ -106,16 +106,23 @@ class HostDirectoryCrashTest {
     @ParameterizedTest
     @EnumSource(Platform.class)
     void a_record_is_created_whole_or_not_at_all(Platform platform) throws IOException {
-        atEveryStep(platform, host -> {}, host -> host.create("a"), (host, disk, isDone) -> assertThat(host.records())
-                .isIn(List.of(CREATING), isDone ? List.of(CREATING) : List.of()));
+        atEveryStep(
+                platform,
+                host -> {},
+                host -> host.create("a"),
+                (host, disk, isDone) ->
+                        assertThat(host.records()).isIn(List.of(CREATING), isDone ? List.of(CREATING) : List.of()));
     }
 
     @ParameterizedTest
     @EnumSource(Platform.class)
     void a_saved_record_is_the_old_or_the_new_one(Platform platform) throws IOException {
-        atEveryStep(platform, host -> host.create("a"), host -> host.save(REMOVED), (host, disk, isDone) -> assertThat(
-                        host.records())
-                .isIn(List.of(REMOVED), List.of(isDone ? REMOVED : CREATING)));
+        atEveryStep(
+                platform,
+                host -> host.create("a"),
+                host -> host.save(REMOVED),
+                (host, disk, isDone) ->
+                        assertThat(host.records()).isIn(List.of(REMOVED), List.of(isDone ? REMOVED : CREATING)));
     }
 
     @ParameterizedTest

@@ -51,8 +51,8 @@ class ReadOnceTest {
                 opened -> {});
         for (int term = 1; term <= 12; term++) {
             long from = Math.max(1, store.lastIndex() - 20);
-            store.write(
-                    List.of(term(term, null), replace(from, entries(from, from, term, term % 5 == 0 ? 300_000 : 0))));
+            store.write(List.of(
+                    term(term, null), replace(from, entries(from, from, term, term % 5 == 0 ? 300_000 : 0))));
             store.write(List.of(append(entries(from + 1, from + 100, term, 2_001))));
         }
         return store;

@@ -63,8 +63,8 @@ class SegmentFormatTest {
     }
 
     private static void appendLarge(LogStore store, long term, long commitIndex) throws IOException {
-        store.write(
-                List.of(new Ready.Persist(null, 0, List.of(entry(store.lastIndex() + 1, term, LARGE)), commitIndex)));
+        store.write(List.of(
+                new Ready.Persist(null, 0, List.of(entry(store.lastIndex() + 1, term, LARGE)), commitIndex)));
     }
 
     @ParameterizedTest

@@ -121,8 +121,10 @@ record FleetCommands(FleetSite site, Oracle oracle, List<String> via) {
 
     CompletableFuture<Boolean> merge(String host) {
         return runDestructive(
-                Confirmations.Kind.MERGE, FleetCommands::coversNoCluster, "merge " + host, client -> client.repairs()
-                        .merge(host));
+                Confirmations.Kind.MERGE,
+                FleetCommands::coversNoCluster,
+                "merge " + host,
+                client -> client.repairs().merge(host));
     }
 
     CompletableFuture<Boolean> unfence(String host) {
@@ -136,8 +138,10 @@ record FleetCommands(FleetSite site, Oracle oracle, List<String> via) {
     /** Declares that the hosts of this command's addresses continue. */
     CompletableFuture<Boolean> giveUpOld() {
         return runDestructive(
-                Confirmations.Kind.GIVE_UP_OLD, FleetCommands::coversNoCluster, "give-up-old", client -> client.sides()
-                        .giveUpOld());
+                Confirmations.Kind.GIVE_UP_OLD,
+                FleetCommands::coversNoCluster,
+                "give-up-old",
+                client -> client.sides().giveUpOld());
     }
 
     CompletableFuture<Boolean> rebuildFleetAndGiveUpOld() {

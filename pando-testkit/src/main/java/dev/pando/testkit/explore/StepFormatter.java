@@ -27,13 +27,12 @@ final class StepFormatter {
     /** Returns the commands that reach the initial state. */
     String setUp() {
         String all = join(IntStream.range(0, bounds.members()).mapToObj(StepFormatter::name));
-        String members =
-                switch (bounds.start()) {
-                    case BLANK -> "blank=" + all;
-                    case JOINING -> "voters=" + all.replaceFirst(",(.)$", " blank=$1");
-                    case REPLICATED -> "voters=" + all.replaceFirst(",(.)$", " replicas=$1");
-                    case FORMED, LED, UNEQUAL_LOGS -> "voters=" + all;
-                };
+        String members = switch (bounds.start()) {
+            case BLANK -> "blank=" + all;
+            case JOINING -> "voters=" + all.replaceFirst(",(.)$", " blank=$1");
+            case REPLICATED -> "voters=" + all.replaceFirst(",(.)$", " replicas=$1");
+            case FORMED, LED, UNEQUAL_LOGS -> "voters=" + all;
+        };
         String cluster = "cluster " + members + " window=" + bounds.window() + " request-bytes="
                 + bounds.bytesPerRequest() + (bounds.preVote() ? "" : " no-pre-vote") + " restart-timers\n";
         if (bounds.start() == Start.UNEQUAL_LOGS) {

@@ -143,11 +143,14 @@ final class GroupFaults {
             return false;
         }
         LogEntry entry = markedEntry(group, host, injection.random(), RECENT_ENTRIES);
-        Place place = afterCrash(injection, host, () -> Place.files(host.machine(), host.dataDir(), ".journal").stream()
-                .map(file -> findInSyncedBatch(entry, file))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null));
+        Place place = afterCrash(
+                injection,
+                host,
+                () -> Place.files(host.machine(), host.dataDir(), ".journal").stream()
+                        .map(file -> findInSyncedBatch(entry, file))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null));
         if (place != null) {
             all.forEach(other -> other.harm(host));
             fleets.harm(host);

@@ -115,18 +115,17 @@ public final class HealthChecks {
         site.reached.reached(Situation.MACHINES_HALTED);
         AppProcess process = deployment.process(node);
         Remedy remedy = Remedy.ofText(halt.remedy());
-        boolean hasCause =
-                switch (remedy) {
-                    case AWAIT_SNAPSHOT ->
-                        process.wasCorrupted(halt.name()) || deployment.alarms.wasReplaced(node.machine.member());
-                    case REPLACE_STATE -> {
-                        boolean isVoter = node.serving() != null; // a member serves once its join has completed
-                        yield deployment.divergence.canBeOutvoted(node, halt.name(), isVoter);
-                    }
-                    case AWAIT_SNAPSHOT_OR_SKIP -> deployment.skips.hasAnyRequest();
-                    case RESTART -> process.hasCauseToHalt(halt.name()) || process.isOutdated();
-                    default -> process.hasCauseToHalt(halt.name());
-                };
+        boolean hasCause = switch (remedy) {
+            case AWAIT_SNAPSHOT ->
+                process.wasCorrupted(halt.name()) || deployment.alarms.wasReplaced(node.machine.member());
+            case REPLACE_STATE -> {
+                boolean isVoter = node.serving() != null; // a member serves once its join has completed
+                yield deployment.divergence.canBeOutvoted(node, halt.name(), isVoter);
+            }
+            case AWAIT_SNAPSHOT_OR_SKIP -> deployment.skips.hasAnyRequest();
+            case RESTART -> process.hasCauseToHalt(halt.name()) || process.isOutdated();
+            default -> process.hasCauseToHalt(halt.name());
+        };
         boolean hasChangedResult = isChangedResult(halt) && deployment.divergence.hasBegun();
         if (!hasCause && !hasChangedResult) {
             fail(node, "has halted: " + halt.trouble());

@@ -116,13 +116,14 @@ public final class SimulatedHost {
     /** Ends the process once its host has stopped, as an application would. */
     private void watch(HostRuntime opened) {
         runtime = opened;
-        opened.closed().whenComplete((done, cause) -> hosts.world().time().schedule(0, () -> {
-            if (runtime == opened) {
-                failure = cause == null ? null : unwrap(cause);
-                hosts.reached().reachedIf(cause != null, Situation.HOST_STOPPED);
-                kill();
-            }
-        }));
+        opened.closed()
+                .whenComplete((done, cause) -> hosts.world().time().schedule(0, () -> {
+                    if (runtime == opened) {
+                        failure = cause == null ? null : unwrap(cause);
+                        hosts.reached().reachedIf(cause != null, Situation.HOST_STOPPED);
+                        kill();
+                    }
+                }));
     }
 
     private static Throwable unwrap(Throwable thrown) {

@@ -133,10 +133,12 @@ public final class SimulatedHosts {
 
     /** Returns the history of a member's cluster; null if the member has never taken part in one. */
     public @Nullable GroupHistory historyOf(MemberId member) {
-        return byMember.computeIfAbsent(member, id -> histories.stream()
-                .filter(group -> group.history().member(id) != null)
-                .findFirst()
-                .orElse(null));
+        return byMember.computeIfAbsent(
+                member,
+                id -> histories.stream()
+                        .filter(group -> group.history().member(id) != null)
+                        .findFirst()
+                        .orElse(null));
     }
 
     GroupHistory newHistory(String name, SimulatedHost founder) {

@@ -45,12 +45,11 @@ final class Audit<C, R> {
     void check() {
         clock.awaitAnotherMillisecond();
         for (Variation variation : Variation.values()) {
-            boolean applies =
-                    switch (variation) {
-                        case NO_QUERIES, QUERIES_TWICE -> subject.queries().hasGenerator();
-                        case LATE_READS -> subject.readsConcurrently();
-                        default -> true;
-                    };
+            boolean applies = switch (variation) {
+                case NO_QUERIES, QUERIES_TWICE -> subject.queries().hasGenerator();
+                case LATE_READS -> subject.readsConcurrently();
+                default -> true;
+            };
             if (applies) {
                 check(variation);
             }

@@ -161,12 +161,11 @@ public final class PlanGenerator {
                 hasFiles || random.happens(COMPACTING_PER_MILLE) ? (int) random.skewed(20, hasFiles ? 200 : 1_000) : 0;
         long sessionTtlMs = random.happens(SHORT_SESSIONS_PER_MILLE) ? random.skewed(1_000, 10_000) : 900_000;
         boolean choosesMachines = random.happens(MACHINES_PER_MILLE);
-        boolean hasMachines =
-                switch (options.logUse()) {
-                    case ANY -> choosesMachines;
-                    case MACHINES, FILES -> true;
-                    case RAW -> false;
-                };
+        boolean hasMachines = switch (options.logUse()) {
+            case ANY -> choosesMachines;
+            case MACHINES, FILES -> true;
+            case RAW -> false;
+        };
         boolean machinesGiveViews = random.nextBoolean();
         boolean readsByLease = hasMachines && random.nextBoolean();
         return new Plan.Workload(

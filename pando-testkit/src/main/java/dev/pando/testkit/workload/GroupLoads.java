@@ -58,9 +58,10 @@ public final class GroupLoads {
                 .map(placement -> new GroupLoad(this, hosts, placement, plan, application))
                 .toList();
         // A client that has yet to find its cluster would find the successor.
-        hosts.fleets().onDeleted(name -> loads.stream()
-                .filter(load -> load.placement().name().equals(name))
-                .forEach(GroupLoad::closeClient));
+        hosts.fleets()
+                .onDeleted(name -> loads.stream()
+                        .filter(load -> load.placement().name().equals(name))
+                        .forEach(GroupLoad::closeClient));
     }
 
     /** Adds the state machine and the compaction policy to a group's options. */

@@ -22,25 +22,24 @@ final class ExplorationTest {
         assertThat(result.violation()).as("%s", result.trace()).isNull();
         assertThat(result.isExhaustive()).isTrue();
         assertThat(result.collisionProbability()).isLessThan(1e-5);
-        long minStates =
-                switch (named) {
-                    case REPETITION -> 7_000;
-                    case PRE_VOTES -> 80_000;
-                    case ANY_ORDER -> 350_000;
-                    case ONE_TO_TWO_TO_ONE -> 220_000;
-                    case ONE_TO_ONE -> 330_000;
-                    case COMPACTION -> 500_000;
-                    case SWAP -> 750_000;
-                    case THREE_TO_ONE_AT_ONCE -> 900_000;
-                    case JOINING_BY_SNAPSHOT -> 750_000;
-                    case SLOW_DISKS -> 1_000_000;
-                    case ELECTIONS -> 1_300_000;
-                    case TWO_TO_THREE -> 1_500_000;
-                    case THREE_TO_ONE -> 2_200_000;
-                    case FIGURE_3_7 -> 6_000_000;
-                    case REPLICATION, SLOW_FIGURE_3_7, CRASH_AND_LOSS, THREE_ENTRIES ->
-                        throw new AssertionError(named + " takes minutes.");
-                };
+        long minStates = switch (named) {
+            case REPETITION -> 7_000;
+            case PRE_VOTES -> 80_000;
+            case ANY_ORDER -> 350_000;
+            case ONE_TO_TWO_TO_ONE -> 220_000;
+            case ONE_TO_ONE -> 330_000;
+            case COMPACTION -> 500_000;
+            case SWAP -> 750_000;
+            case THREE_TO_ONE_AT_ONCE -> 900_000;
+            case JOINING_BY_SNAPSHOT -> 750_000;
+            case SLOW_DISKS -> 1_000_000;
+            case ELECTIONS -> 1_300_000;
+            case TWO_TO_THREE -> 1_500_000;
+            case THREE_TO_ONE -> 2_200_000;
+            case FIGURE_3_7 -> 6_000_000;
+            case REPLICATION, SLOW_FIGURE_3_7, CRASH_AND_LOSS, THREE_ENTRIES ->
+                throw new AssertionError(named + " takes minutes.");
+        };
         assertThat(result.states()).isGreaterThan(minStates);
     }
 }

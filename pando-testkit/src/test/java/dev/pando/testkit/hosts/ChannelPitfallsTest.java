@@ -32,8 +32,9 @@ final class ChannelPitfallsTest {
         assertThat(s.failureOf(b.runtime().join("missing", List.of(a.address()))))
                 .isInstanceOf(RaftException.class);
 
-        assertThat(a.runtime().groups()).singleElement().satisfies(only -> assertThat(only.name())
-                .isEqualTo("g"));
+        assertThat(a.runtime().groups())
+                .singleElement()
+                .satisfies(only -> assertThat(only.name()).isEqualTo("g"));
         assertThat(b.runtime().groups()).isEmpty();
         assertThat(s.group("g").configuration().servers()).hasSize(1);
     }

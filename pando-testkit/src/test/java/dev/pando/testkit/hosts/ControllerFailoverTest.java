@@ -244,8 +244,9 @@ final class ControllerFailoverTest {
 
         fleet.awaitDone(token);
         fleet.runFor(1_000);
-        assertThat(fleet.holders("copy")).hasSize(3).allSatisfy(host -> assertThat(fleet.read(host, "copy"))
-                .containsExactly("a"));
+        assertThat(fleet.holders("copy"))
+                .hasSize(3)
+                .allSatisfy(host -> assertThat(fleet.read(host, "copy")).containsExactly("a"));
     }
 
     @Test

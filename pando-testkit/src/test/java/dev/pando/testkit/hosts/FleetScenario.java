@@ -240,8 +240,9 @@ final class FleetScenario extends HostScenario {
     void assertIntact(String... names) {
         for (String name : names) {
             eventually(() -> isSettled(name), name + " to have three replicas with the whole log");
-            assertThat(voters(name)).hasSize(REPLICAS).allSatisfy(host -> assertThat(read(host, name))
-                    .containsExactly(name));
+            assertThat(voters(name))
+                    .hasSize(REPLICAS)
+                    .allSatisfy(host -> assertThat(read(host, name)).containsExactly(name));
         }
         hosts.scan();
     }

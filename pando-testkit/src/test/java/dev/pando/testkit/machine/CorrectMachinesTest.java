@@ -154,9 +154,10 @@ final class CorrectMachinesTest {
     }
 
     private static MachineSimulation<byte[], Receipt> echo(Codec<Receipt> results) {
-        return MachineSimulation.of(new MachineType<>("echo", Codec.bytes(), results), Echo::new, random -> "x"
-                        .repeat(random.nextInt(2_000))
-                        .getBytes(UTF_8))
+        return MachineSimulation.of(
+                        new MachineType<>("echo", Codec.bytes(), results),
+                        Echo::new,
+                        random -> "x".repeat(random.nextInt(2_000)).getBytes(UTF_8))
                 .queries(random -> new byte[0])
                 .options(Ledger.SHORT)
                 .seed(3);

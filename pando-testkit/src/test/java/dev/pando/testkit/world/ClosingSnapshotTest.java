@@ -92,9 +92,10 @@ final class ClosingSnapshotTest extends ReleasesScenario {
 
     @Test
     void listenersStillFindEveryEntry() {
-        List<SimulatedMachine> all = cluster.grow(1, ProtocolLevel.HIGHEST, options -> oldRelease
-                .apply(options)
-                .compaction(CompactionPolicy.bySize(1 << 20)));
+        List<SimulatedMachine> all = cluster.grow(
+                1,
+                ProtocolLevel.HIGHEST,
+                options -> oldRelease.apply(options).compaction(CompactionPolicy.bySize(1 << 20)));
         payInBulk(all.get(0), 5_000);
         long segments = all.get(0).disk().files().keySet().stream()
                 .filter(file -> file.toString().endsWith(".log"))
@@ -139,9 +140,10 @@ final class ClosingSnapshotTest extends ReleasesScenario {
 
     @Test
     void policyNeverTakesNoSnapshot() {
-        SimulatedMachine only = cluster.grow(1, ProtocolLevel.HIGHEST, options -> oldRelease
-                        .apply(options)
-                        .compaction(CompactionPolicy.never()))
+        SimulatedMachine only = cluster.grow(
+                        1,
+                        ProtocolLevel.HIGHEST,
+                        options -> oldRelease.apply(options).compaction(CompactionPolicy.never()))
                 .get(0);
         pay(only);
 

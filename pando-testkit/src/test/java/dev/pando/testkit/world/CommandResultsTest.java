@@ -174,8 +174,9 @@ final class CommandResultsTest {
         long opened = open();
         List<byte[]> outcomes = outcomes(exchange(follower(), commands(opened, 1, 1L, FAILS, 1L)));
         assertThat(outcomes).hasSize(3).first().isEqualTo(new byte[] {0, 1});
-        assertThat(outcomes.subList(1, 3)).allSatisfy(outcome -> assertThat(CommandOutcome.haltIn(outcome))
-                .hasMessageContainingAll("machine filler", "It can't."));
+        assertThat(outcomes.subList(1, 3))
+                .allSatisfy(outcome -> assertThat(CommandOutcome.haltIn(outcome))
+                        .hasMessageContainingAll("machine filler", "It can't."));
     }
 
     @Test

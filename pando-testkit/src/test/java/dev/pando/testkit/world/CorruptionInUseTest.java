@@ -76,8 +76,11 @@ final class CorruptionInUseTest {
 
     /** Makes the block in which the line begins unreadable. */
     private static void lose(SimulatedMachine machine, String line) {
-        corrupt(machine, ".log", line, (file, bytes) -> machine.disk()
-                .loseBlock(file, new String(bytes, ISO_8859_1).indexOf(line)));
+        corrupt(
+                machine,
+                ".log",
+                line,
+                (file, bytes) -> machine.disk().loseBlock(file, new String(bytes, ISO_8859_1).indexOf(line)));
     }
 
     /** Flips a bit in the last byte of the snapshot's content, before the end mark. */
@@ -249,8 +252,11 @@ final class CorruptionInUseTest {
     }
 
     private static void flip(SimulatedMachine machine, String line) {
-        corrupt(machine, ".log", line, (file, bytes) -> machine.disk()
-                .flip(file, new String(bytes, ISO_8859_1).indexOf(line), 1));
+        corrupt(
+                machine,
+                ".log",
+                line,
+                (file, bytes) -> machine.disk().flip(file, new String(bytes, ISO_8859_1).indexOf(line), 1));
     }
 
     /** Each member serves the entries that the other has lost, although neighbouring entries are corrupt. */

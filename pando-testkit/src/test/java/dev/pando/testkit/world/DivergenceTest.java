@@ -428,8 +428,9 @@ final class DivergenceTest {
         snapshotAll();
         for (int next = 0; next < all.size(); next++) {
             int number = next;
-            all.get(number).tune(options -> options.machine(type(), () -> new Counter(number))
-                    .machine(later, () -> new Counter(number)));
+            all.get(number)
+                    .tune(options -> options.machine(type(), () -> new Counter(number))
+                            .machine(later, () -> new Counter(number)));
             restart(number);
             applyMany(10);
             cluster.runFor(2_000);

@@ -82,8 +82,9 @@ final class GracefulCloseTest {
 
     private void assertNoEffect(CompletableFuture<?> call) {
         assertThat(cluster.failureOf(call))
-                .isInstanceOfSatisfying(RaftException.class, e -> assertThat(e.mayHaveTakenEffect())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        RaftException.class,
+                        e -> assertThat(e.mayHaveTakenEffect()).isFalse());
     }
 
     private void stallCommits(long millis) {

@@ -238,13 +238,15 @@ final class HaltTest {
     @Test
     void aFactoryThatFailsInARebuildLeavesOnlyItsStateMachineHalted() {
         List<String> created = new ArrayList<>();
-        cluster.restart(third, options -> registering(List.of(B)).apply(options).machine(A, () -> {
-            if (!created.isEmpty()) {
-                throw new IllegalStateException("The file is locked.");
-            }
-            created.add("a");
-            return new JournalMachine(new ArrayList<>());
-        }));
+        cluster.restart(
+                third,
+                options -> registering(List.of(B)).apply(options).machine(A, () -> {
+                    if (!created.isEmpty()) {
+                        throw new IllegalStateException("The file is locked.");
+                    }
+                    created.add("a");
+                    return new JournalMachine(new ArrayList<>());
+                }));
         cluster.await(submit(first, A, "1"));
 
         cluster.await(member(second).skipAsync(poison()));

@@ -49,10 +49,11 @@ final class LeadershipTest {
         List<SimulatedMachine> others = cluster.othersThan(leader);
         others.forEach(other -> cluster.network().cut(other.host(), leader.host()));
         cluster.runUntil(
-                () -> others.stream().anyMatch(other -> status(other)
-                        .leader()
-                        .equals(Optional.of(
-                                SimulatedCluster.member(other).self().id()))),
+                () -> others.stream()
+                        .anyMatch(other -> status(other)
+                                .leader()
+                                .equals(Optional.of(
+                                        SimulatedCluster.member(other).self().id()))),
                 BEFORE_CONNECTIONS_END_MS,
                 "one of the others leads");
         Appended appended = cluster.await(SimulatedCluster.append(others.get(0), "without the old leader"));

@@ -26,8 +26,10 @@ final class LinearizableReadTest {
 
         CompletableFuture<Long> barrier = SimulatedCluster.member(stale).sync().barrierAsync();
         cluster.runFor(10_000);
-        assertThat(barrier).satisfiesAnyOf(read -> assertThat(read).isNotDone(), read -> assertThat(read)
-                .isCompletedExceptionally());
+        assertThat(barrier)
+                .satisfiesAnyOf(
+                        read -> assertThat(read).isNotDone(),
+                        read -> assertThat(read).isCompletedExceptionally());
         cluster.network().healAll();
         Object read = cluster.await(barrier.handle((index, failure) -> failure == null ? index : failure.getClass()));
         assertThat(read).isIn(appended.index(), NoLeaderException.class);

@@ -82,8 +82,9 @@ final class OmittedPolicyTest {
 
         joiner.tune(OmittedPolicyTest::withPolicy);
         cluster.up(joiner, Intent.JOIN, members.get(0));
-        assertThat(member(joiner).roster().voters()).hasSize(3).noneMatch(voter -> voter.id()
-                .equals(lost));
+        assertThat(member(joiner).roster().voters())
+                .hasSize(3)
+                .noneMatch(voter -> voter.id().equals(lost));
     }
 
     @Test
@@ -134,8 +135,9 @@ final class OmittedPolicyTest {
         peers.machines.forEach(peers::run);
         peers.cluster.runFor(15_000);
 
-        assertThat(peers.takeFailures()).isNotEmpty().allSatisfy(failure -> assertThat(failure)
-                .hasStackTraceContaining("--access-file"));
+        assertThat(peers.takeFailures())
+                .isNotEmpty()
+                .allSatisfy(failure -> assertThat(failure).hasStackTraceContaining("--access-file"));
         open.kill();
         peers.configure(open, number == 0 ? RaftOptions::allowNoPolicy : OmittedPolicyTest::withPolicy);
         peers.runAllUntilFormed();

@@ -228,8 +228,9 @@ final class OutvotedAlarmTest extends BuildsScenario {
 
         calls.forEach(cluster::await);
 
-        assertThat(all).allSatisfy(machine -> assertThat(cluster.await(read(machine, A)))
-                .isEqualTo("1"));
+        assertThat(all)
+                .allSatisfy(
+                        machine -> assertThat(cluster.await(read(machine, A))).isEqualTo("1"));
     }
 
     @Test

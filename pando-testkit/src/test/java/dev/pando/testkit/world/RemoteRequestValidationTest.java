@@ -86,9 +86,12 @@ final class RemoteRequestValidationTest {
                 operator,
                 Codec.longs().encode(1L));
 
-        assertThat(response).isInstanceOfSatisfying(Packet.CommandResults.class, results -> assertThat(
-                        CommandOutcome.notDoneIn(results.outcomes().get(0)))
-                .hasMessage("Only a member can skip a command; clients cannot."));
+        assertThat(response)
+                .isInstanceOfSatisfying(
+                        Packet.CommandResults.class,
+                        results -> assertThat(CommandOutcome.notDoneIn(
+                                        results.outcomes().get(0)))
+                                .hasMessage("Only a member can skip a command; clients cannot."));
     }
 
     @Test

@@ -46,8 +46,9 @@ final class RemovalTest {
         LocalMember caller = SimulatedCluster.member(others.get(1));
         dead.crash();
         cluster.await(caller.removeAsync(id));
-        assertThat(caller.roster().voters()).hasSize(2).noneMatch(peer -> peer.id()
-                .equals(id));
+        assertThat(caller.roster().voters())
+                .hasSize(2)
+                .noneMatch(peer -> peer.id().equals(id));
         Appended appended = cluster.await(SimulatedCluster.append(others.get(1), "afterwards"));
         assertThat(cluster.await(SimulatedCluster.append(leader, "and once more"))
                         .index())

@@ -129,14 +129,12 @@ final class RequiredLevelTest {
         Member leader = SimulatedCluster.member(raiser);
         cluster.await(leader.transferLeadershipAsync(leader.self().id()));
         ThreadlessClient client = AwaitTest.clientOf(cluster, raiser);
-        Function<Long, CompletableFuture<Long>> submit =
-                switch (caller) {
-                    case MEMBER -> leader.machine(TYPE)::submitAsync;
-                    case CLIENT -> command -> client.submit(TYPE, command);
-                    case CLIENT_SESSION ->
-                        cluster.await(leader.openClientSession(Duration.ofMinutes(10)))
-                                .machine(TYPE, 1)::submitAsync;
-                };
+        Function<Long, CompletableFuture<Long>> submit = switch (caller) {
+            case MEMBER -> leader.machine(TYPE)::submitAsync;
+            case CLIENT -> command -> client.submit(TYPE, command);
+            case CLIENT_SESSION ->
+                cluster.await(leader.openClientSession(Duration.ofMinutes(10))).machine(TYPE, 1)::submitAsync;
+        };
         cluster.await(submit.apply(1L));
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, voters.subList(1, 3)));
         upgrade(voters.get(2));

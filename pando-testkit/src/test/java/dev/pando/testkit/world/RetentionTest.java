@@ -307,8 +307,9 @@ final class RetentionTest {
                             cluster.runFor(10);
                         }
                     })
-                    .isInstanceOfSatisfying(CompactedException.class, e -> assertThat(e.firstIndex())
-                            .isEqualTo(first(only)))
+                    .isInstanceOfSatisfying(
+                            CompactedException.class,
+                            e -> assertThat(e.firstIndex()).isEqualTo(first(only)))
                     .hasMessageContaining("the first available index is " + first(only) + ".");
         }
     }

@@ -49,8 +49,9 @@ final class RollingEntryLimitTest {
 
         cluster.await(member(raised).log().appendAsync(new byte[HIGH]));
 
-        assertThat(cluster.readAll(leader)).last().satisfies(entry -> assertThat(entry.payload())
-                .hasSize(HIGH));
+        assertThat(cluster.readAll(leader))
+                .last()
+                .satisfies(entry -> assertThat(entry.payload()).hasSize(HIGH));
         assertThatThrownBy(() -> member(leader).log().appendAsync(new byte[LOW + 1]))
                 .isInstanceOf(EntryTooLargeException.class)
                 .hasMessageContainingAll("1001 bytes", "limit of 1000 bytes", "raise maxEntryBytes (--max-entry)");

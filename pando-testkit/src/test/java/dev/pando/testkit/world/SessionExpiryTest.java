@@ -61,9 +61,10 @@ final class SessionExpiryTest {
     }
 
     private static void assertNoSession(Packet response) {
-        assertThat(response).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> assertThat(
-                        refused.refusal().code())
-                .isEqualTo(Packet.Refusal.Code.NO_SESSION));
+        assertThat(response)
+                .isInstanceOfSatisfying(
+                        Packet.AppendRefused.class,
+                        refused -> assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.NO_SESSION));
     }
 
     @Test

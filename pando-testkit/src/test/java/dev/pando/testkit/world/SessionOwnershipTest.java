@@ -45,9 +45,10 @@ final class SessionOwnershipTest {
     private void assertNoSessionOnAnyMember(Packet request) {
         for (SimulatedMachine member : List.of(owner, leader, other)) {
             Packet response = exchange(member, request);
-            assertThat(response).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> assertThat(
-                            refused.refusal().code())
-                    .isEqualTo(Packet.Refusal.Code.NO_SESSION));
+            assertThat(response)
+                    .isInstanceOfSatisfying(
+                            Packet.AppendRefused.class,
+                            refused -> assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.NO_SESSION));
         }
     }
 
@@ -71,8 +72,9 @@ final class SessionOwnershipTest {
         Entry opening = latestOpening();
         assertNoSessionOnAnyMember(forged(opening, 2));
         assertThat(exchange(other, new Packet.OpenSession(1, opening.session(), null, 60_000, false)))
-                .isInstanceOfSatisfying(Packet.SessionOpened.class, opened -> assertThat(opened.index())
-                        .isGreaterThan(opening.index())); // a different session
+                .isInstanceOfSatisfying(
+                        Packet.SessionOpened.class,
+                        opened -> assertThat(opened.index()).isGreaterThan(opening.index())); // a different session
         assertNoSessionOnAnyMember(forged(opening, 2));
         assertAppends(owner, "second");
         assertThat(texts()).containsExactly("first", "second");

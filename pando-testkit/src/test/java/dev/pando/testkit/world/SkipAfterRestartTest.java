@@ -84,8 +84,9 @@ final class SkipAfterRestartTest extends BuildsScenario {
         long index = status(first).haltedIndex();
         assertThat(cluster.failureOf(member(first).skipAsync(index))).hasMessageContaining("may have applied");
         cluster.runFor(1_000);
-        assertThat(all).flatExtracting(host -> status(host).details()).anyMatch(detail -> "restart"
-                .equals(detail.remedy()));
+        assertThat(all)
+                .flatExtracting(host -> status(host).details())
+                .anyMatch(detail -> "restart".equals(detail.remedy()));
         cluster.await(member(first).forceSkipAsync(index));
     }
 

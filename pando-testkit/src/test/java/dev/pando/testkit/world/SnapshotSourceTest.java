@@ -227,8 +227,9 @@ final class SnapshotSourceTest {
         cluster.runUntil(
                 () -> {
                     assertThat(received())
-                            .satisfiesAnyOf(bytes -> assertThat(bytes).isZero(), bytes -> assertThat(bytes)
-                                    .isGreaterThan(SNAPSHOT.length / 2));
+                            .satisfiesAnyOf(
+                                    bytes -> assertThat(bytes).isZero(),
+                                    bytes -> assertThat(bytes).isGreaterThan(SNAPSHOT.length / 2));
                     return applied(away) == applied(leader);
                 },
                 20_000,

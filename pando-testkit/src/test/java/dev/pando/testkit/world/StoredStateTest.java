@@ -170,9 +170,11 @@ final class StoredStateTest {
     void addedStateMachineHaltsIfOnlyOneStoreDeclaresData(int usualBytes, int thirdBytes, boolean halts) {
         for (SimulatedMachine host : all) {
             int bytes = host == third ? thirdBytes : usualBytes;
-            cluster.restart(host, options -> build(/* isFixed= */ false)
-                    .apply(options)
-                    .machineInDirectory(LATER, context -> new Sum(context, /* isFixed= */ false, bytes)));
+            cluster.restart(
+                    host,
+                    options -> build(/* isFixed= */ false)
+                            .apply(options)
+                            .machineInDirectory(LATER, context -> new Sum(context, /* isFixed= */ false, bytes)));
             cluster.runFor(5_000);
         }
 
@@ -196,9 +198,11 @@ final class StoredStateTest {
     }
 
     private void restartWithImport(SimulatedMachine machine, Runnable afterRestart) {
-        cluster.restart(machine, options -> build(/* isFixed= */ false)
-                .apply(options)
-                .machineInDirectory(LATER, context -> importing(context, sumImportedBy(machine))));
+        cluster.restart(
+                machine,
+                options -> build(/* isFixed= */ false)
+                        .apply(options)
+                        .machineInDirectory(LATER, context -> importing(context, sumImportedBy(machine))));
         afterRestart.run();
         cluster.runFor(5_000);
     }
@@ -333,8 +337,10 @@ final class StoredStateTest {
     void resultsOfAStateMachineAddedAtLevelThreeAgree(boolean isRead) {
         List<SimulatedMachine> members = older.grow(3, /* level= */ 3, build(/* isFixed= */ false));
         for (SimulatedMachine host : members) {
-            older.restart(host, options -> withImport(sumImportedBy(host))
-                    .apply(build(/* isFixed= */ false).apply(options)));
+            older.restart(
+                    host,
+                    options -> withImport(sumImportedBy(host))
+                            .apply(build(/* isFixed= */ false).apply(options)));
         }
         members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(4).toNanos()));
         older.runFor(2_000);
@@ -394,7 +400,8 @@ final class StoredStateTest {
                         .transferLeadershipAsync(member(first).self().id()));
             }
             cluster.restart(
-                    host, options -> build(/* isFixed= */ false).apply(options).machineInDirectory(LATER, context -> {
+                    host,
+                    options -> build(/* isFixed= */ false).apply(options).machineInDirectory(LATER, context -> {
                         Sum store = importing(context, imports.test(host) ? 100 : 0);
                         store.declaration = imports.test(host) ? Optional.of(true) : Optional.empty();
                         return store;

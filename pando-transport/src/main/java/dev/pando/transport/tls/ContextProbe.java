@@ -107,9 +107,7 @@ final class ContextProbe implements X509TrustManager {
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
             return new SingleKeyManager(List.of(certificate), keys.getPrivate());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "Checking the SSLContext needs ECDSA: " + Failures.messageOf(e) + RuntimeAlgorithms.hint() + ".",
-                    e);
+            throw new IllegalStateException("Checking the SSLContext needs ECDSA: " + Failures.messageOf(e) + ".", e);
         }
     }
 

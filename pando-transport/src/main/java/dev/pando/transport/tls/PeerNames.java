@@ -33,13 +33,12 @@ public record PeerNames(String subject, Set<String> alternatives) {
         Set<String> names = new LinkedHashSet<>();
         for (List<?> name : alternativeNames(certificate)) {
             int kind = (Integer) name.get(0);
-            String prefix =
-                    switch (kind) {
-                        case DNS -> "DNS:";
-                        case URI -> "URI:";
-                        case IP -> "IP:";
-                        default -> "";
-                    };
+            String prefix = switch (kind) {
+                case DNS -> "DNS:";
+                case URI -> "URI:";
+                case IP -> "IP:";
+                default -> "";
+            };
             if (!prefix.isEmpty()) {
                 names.add(prefix + name.get(1));
             }

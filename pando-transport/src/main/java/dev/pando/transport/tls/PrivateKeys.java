@@ -39,7 +39,6 @@ final class PrivateKeys {
                 .findFirst()
                 .orElseThrow(() -> new UnusableFileException(path
                         + " contains no private key: expected a block that begins with -----BEGIN PRIVATE KEY-----."));
-        RuntimeAlgorithms.require(path, publicKey);
         PrivateKey key = decode(path, block, publicKey);
         checkPair(path, key, publicKey);
         return key;
@@ -61,19 +60,14 @@ final class PrivateKeys {
         }
         byte[] content = block.decoded(path);
         try {
-            byte[] pkcs8 =
-                    switch (block.label()) {
-                        case "PRIVATE KEY" -> content;
-                        case "RSA PRIVATE KEY", "RSA-PSS PRIVATE KEY", "EC PRIVATE KEY" ->
-                            Der.of(
-                                    Der.SEQUENCE,
-                                    VERSION_0,
-                                    algorithmIdentifier(publicKey),
-                                    Der.of(Der.OCTETS, content));
-                        default ->
-                            throw new UnusableFileException(path + " contains a key of the unsupported type "
-                                    + block.label() + ": convert it with `openssl pkey`.");
-                    };
+            byte[] pkcs8 = switch (block.label()) {
+                case "PRIVATE KEY" -> content;
+                case "RSA PRIVATE KEY", "RSA-PSS PRIVATE KEY", "EC PRIVATE KEY" ->
+                    Der.of(Der.SEQUENCE, VERSION_0, algorithmIdentifier(publicKey), Der.of(Der.OCTETS, content));
+                default ->
+                    throw new UnusableFileException(path + " contains a key of the unsupported type " + block.label()
+                            + ": convert it with `openssl pkey`.");
+            };
             return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException e) {
             throw keyMismatch(path, e);
@@ -89,16 +83,15 @@ final class PrivateKeys {
 
     /** Returns whether the public key verifies a signature made with the private key. */
     private static boolean isKeyPair(Path path, PrivateKey key, PublicKey publicKey) throws UnusableFileException {
-        String algorithm =
-                switch (publicKey.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case PSS -> PSS;
-                    case "EC" -> "SHA256withECDSA";
-                    case "EdDSA" -> "EdDSA";
-                    default ->
-                        throw new UnusableFileException(path + " has a key of the unsupported type "
-                                + publicKey.getAlgorithm() + ": use RSA, RSA-PSS, EC or EdDSA.");
-                };
+        String algorithm = switch (publicKey.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case PSS -> PSS;
+            case "EC" -> "SHA256withECDSA";
+            case "EdDSA" -> "EdDSA";
+            default ->
+                throw new UnusableFileException(path + " has a key of the unsupported type " + publicKey.getAlgorithm()
+                        + ": use RSA, RSA-PSS, EC or EdDSA.");
+        };
         try {
             byte[] text = new byte[32];
             new SecureRandom().nextBytes(text);

@@ -78,7 +78,6 @@ record StoreContent(KeyStoreFile file, String type, ByteBuffer content) {
             }
             List<X509Certificate> chain =
                     Arrays.stream(certificates).map(X509Certificate.class::cast).toList();
-            RuntimeAlgorithms.require(file.path(), chain.get(0).getPublicKey());
             PrivateKey key = key(store, alias, password);
             PrivateKeys.checkPair(file.path(), key, chain.get(0).getPublicKey());
             return new SingleKeyManager(chain, key);

@@ -14,7 +14,7 @@ public final class TlsErrors {
     /** Returns the reason as a clause to follow a colon, without a final period. */
     public static String describe(SSLException failure) {
         // The reason may quote names that an unauthenticated peer has chosen.
-        return reason(failure).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?") + RuntimeAlgorithms.hint();
+        return reason(failure).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
     }
 
     /** Returns whether the peer has rejected this side's certificate. */

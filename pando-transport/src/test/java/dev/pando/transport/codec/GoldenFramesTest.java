@@ -64,9 +64,10 @@ final class GoldenFramesTest {
                 .collect(Collectors.joining());
         Map<String, String> golden = new LinkedHashMap<>();
         for (int level = ProtocolLevel.LOWEST; level <= ProtocolLevel.HIGHEST; level++) {
-            golden(level).forEach((name, hex) -> assertThat(golden.put(name, hex))
-                    .as("an earlier %s", name)
-                    .isNull());
+            golden(level)
+                    .forEach((name, hex) -> assertThat(golden.put(name, hex))
+                            .as("an earlier %s", name)
+                            .isNull());
         }
         assertThat(encoded).as("current encodings:%n%s", lines).isEqualTo(golden);
     }

@@ -133,8 +133,9 @@ final class DialTest {
 
         dialler(options()).connect(NAME, LONG_TURNS, handler);
         assertThat(Await.next(handler.events()))
-                .isInstanceOfSatisfying(Event.Closed.class, closed -> assertThat(closed.reason())
-                        .isEqualTo(CloseReason.refused(copy)));
+                .isInstanceOfSatisfying(
+                        Event.Closed.class,
+                        closed -> assertThat(closed.reason()).isEqualTo(CloseReason.refused(copy)));
     }
 
     @Test
@@ -238,8 +239,9 @@ final class DialTest {
 
     private void assertOpened(Verdict.Welcome welcome) throws InterruptedException {
         assertThat(Await.next(handler.events()))
-                .isInstanceOfSatisfying(Event.Opened.class, opened -> assertThat(opened.welcome())
-                        .isEqualTo(welcome));
+                .isInstanceOfSatisfying(
+                        Event.Opened.class,
+                        opened -> assertThat(opened.welcome()).isEqualTo(welcome));
     }
 
     private static Verdict.Welcome welcome(ClusterId cluster, long incarnation) {

@@ -147,8 +147,9 @@ final class TlsPrincipalTest {
         assertThat(closeReason(Await.next(acceptor.accepted()).handler()).detail())
                 .contains("expired on");
         assertThat(handshake(resuming, port))
-                .isInstanceOfSatisfying(Verdict.Refusal.class, refusal -> assertThat(refusal.reason())
-                        .contains("expired on"));
+                .isInstanceOfSatisfying(
+                        Verdict.Refusal.class,
+                        refusal -> assertThat(refusal.reason()).contains("expired on"));
     }
 
     /** Uses a JDK socket, which resumes sessions, unlike the transport. */

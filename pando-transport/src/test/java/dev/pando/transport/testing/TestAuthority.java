@@ -209,13 +209,12 @@ public final class TestAuthority {
 
     private static GeneralName name(String text) {
         int colon = text.indexOf(':');
-        int kind =
-                switch (text.substring(0, colon)) {
-                    case "DNS" -> GeneralName.dNSName;
-                    case "IP" -> GeneralName.iPAddress;
-                    case "URI" -> GeneralName.uniformResourceIdentifier;
-                    default -> throw new IllegalArgumentException(text);
-                };
+        int kind = switch (text.substring(0, colon)) {
+            case "DNS" -> GeneralName.dNSName;
+            case "IP" -> GeneralName.iPAddress;
+            case "URI" -> GeneralName.uniformResourceIdentifier;
+            default -> throw new IllegalArgumentException(text);
+        };
         return new GeneralName(kind, text.substring(colon + 1));
     }
 

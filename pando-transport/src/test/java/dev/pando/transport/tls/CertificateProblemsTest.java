@@ -76,8 +76,9 @@ final class CertificateProblemsTest {
         SSLException alert = new SSLException("Received fatal alert: certificate_unknown");
 
         assertThatThrownBy(() -> SelfHandshake.run(client.dial("localhost"), server.accept()))
-                .isInstanceOfSatisfying(SSLException.class, e -> assertThat(server.explain(e, true))
-                        .contains(fault));
+                .isInstanceOfSatisfying(
+                        SSLException.class,
+                        e -> assertThat(server.explain(e, true)).contains(fault));
         assertThat(client.explain(alert, false)).contains(fault);
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TlsErrorsTest {
-    /** The messages are those of JDK 17 and JDK 25. */
+    /** The messages are those of several JDKs. */
     @ParameterizedTest
     @ValueSource(
             strings = {

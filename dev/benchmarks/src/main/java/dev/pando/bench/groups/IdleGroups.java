@@ -37,8 +37,10 @@ public final class IdleGroups {
         long heapBefore = retainedBytes();
 
         long startNanos = System.nanoTime();
-        Hosts.forEach(groups, group -> Hosts.create(hosts, group)
-                .thenCompose(created -> Hosts.submit(Hosts.seedOf(hosts, group), group)));
+        Hosts.forEach(
+                groups,
+                group -> Hosts.create(hosts, group)
+                        .thenCompose(created -> Hosts.submit(Hosts.seedOf(hosts, group), group)));
         double seconds = Hosts.secondsSince(startNanos);
         System.out.printf(Locale.ROOT, "%d groups created in %.1f s%n", groups, seconds);
         Thread.sleep(Math.max(SETTLE_MS, FIRST_SCRUB_MS - (long) (seconds * 1_000)));

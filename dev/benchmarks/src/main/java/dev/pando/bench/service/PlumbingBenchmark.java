@@ -116,9 +116,11 @@ public final class PlumbingBenchmark {
                                 UNSENT, tx.update(COUNTERS, "mails", 0L, last -> last + 1), Booking.of(confirm.id())))
                 .onVoidCommand(
                         Sent.class, (tx, sent) -> tx.removeAll(tx.scan(UNSENT).through(sent.last())))
-                .onQuery(Unsent.class, (tx, query) -> tx.scan(UNSENT).limit(MAILS_PER_READ).stream()
-                        .map(row -> new Mail(row.getKey(), row.getValue()))
-                        .toList());
+                .onQuery(
+                        Unsent.class,
+                        (tx, query) -> tx.scan(UNSENT).limit(MAILS_PER_READ).stream()
+                                .map(row -> new Mail(row.getKey(), row.getValue()))
+                                .toList());
     }
 
     private static void bookByHand(Transaction tx, Book book) {

@@ -51,8 +51,9 @@ final class Rates {
             rates.add("by hand", leader.machine(SalesMachine.TYPE)::submitAsync);
             rates.add("by hand, one type", leader.machine(SalesMachine.ONLY_SELL)::submitAsync);
             rates.add("service", service::submitAsync);
-            rates.add("service with keys", sell -> service.withKey("request-" + rates.submitted)
-                    .submitAsync(sell));
+            rates.add(
+                    "service with keys",
+                    sell -> service.withKey("request-" + rates.submitted).submitAsync(sell));
             rates.compare(256, 16, 1);
         }
     }

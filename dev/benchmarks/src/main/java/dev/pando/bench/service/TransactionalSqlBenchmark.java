@@ -73,9 +73,11 @@ public final class TransactionalSqlBenchmark {
                 .handlerTimeout(TIMEOUT)
                 .onCommand(Insert.class, TransactionalSqlBenchmark::insert)
                 .onCommand(Run.class, (db, run) -> timed(db, run.work()))
-                .onQuery(Last.class, (db, last) -> db.createStatement()
-                        .executeQuery("SELECT max(id) FROM notes")
-                        .getLong(1))
+                .onQuery(
+                        Last.class,
+                        (db, last) -> db.createStatement()
+                                .executeQuery("SELECT max(id) FROM notes")
+                                .getLong(1))
                 .register(Raft.options().appendTimeout(TIMEOUT).maxEntryBytes(2 << 20));
     }
 

@@ -73,14 +73,13 @@ public final class PaymentsProcess {
     private String measure(String workload, int firstAccount, int callers, double seconds) throws Exception {
         AtomicInteger nextAccount = new AtomicInteger(firstAccount);
         ThreadLocal<Integer> account = ThreadLocal.withInitial(nextAccount::getAndIncrement);
-        Callable<Long> call =
-                switch (workload) {
-                    case "pay" -> () -> payments.pay(account.get());
-                    case "pay-hot" -> () -> payments.pay(HOT_ACCOUNT, isPando ? "" : " FOR UPDATE");
-                    case "read" -> () -> payments.read(account.get());
-                    case "read-local" -> () -> local.read(account.get());
-                    default -> throw new IllegalArgumentException("There is no workload '" + workload + "'.");
-                };
+        Callable<Long> call = switch (workload) {
+            case "pay" -> () -> payments.pay(account.get());
+            case "pay-hot" -> () -> payments.pay(HOT_ACCOUNT, isPando ? "" : " FOR UPDATE");
+            case "read" -> () -> payments.read(account.get());
+            case "read-local" -> () -> local.read(account.get());
+            default -> throw new IllegalArgumentException("There is no workload '" + workload + "'.");
+        };
         Latencies latencies = new Latencies();
         double rate = ClosedLoop.onThreads(callers, seconds, () -> {
             long startNanos = System.nanoTime();

@@ -87,9 +87,11 @@ public final class FleetData {
         }
         PandoClient client = PandoClient.connect(addresses, StoredData.TIMEOUT);
         awaitVoters(client.groups(), addresses);
-        StoredData.await("the hosts to delete their replicas of " + DELETED_LATE, () -> hosts.stream()
-                .flatMap(host -> host.groups().stream())
-                .noneMatch(group -> group.name().equals(DELETED_LATE)));
+        StoredData.await(
+                "the hosts to delete their replicas of " + DELETED_LATE,
+                () -> hosts.stream()
+                        .flatMap(host -> host.groups().stream())
+                        .noneMatch(group -> group.name().equals(DELETED_LATE)));
         describe(client).forEach(System.out::println);
 
         client.groups().create(DELETED, REPLICAS);

@@ -111,8 +111,9 @@ public final class FleetRecoveryData {
         PandoClient client = PandoClient.connect(fleet, StoredData.TIMEOUT);
         Groups groups = client.groups();
         FleetData.awaitVoters(groups, fleet);
-        StoredData.await("c to give up its replica of " + MISSED, () -> c.groups().stream()
-                .noneMatch(group -> group.name().equals(MISSED)));
+        StoredData.await(
+                "c to give up its replica of " + MISSED,
+                () -> c.groups().stream().noneMatch(group -> group.name().equals(MISSED)));
         describeSetAside(groups).forEach(System.out::println);
         printValue(ADOPTED, ReplicatedMap.of(client.group(ADOPTED), MAP));
         printValue(ORPHANED, ReplicatedMap.of(client.group(ORPHANED), MAP));

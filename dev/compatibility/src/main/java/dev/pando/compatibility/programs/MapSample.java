@@ -32,12 +32,11 @@ final class MapSample implements RecipeSample {
         for (int number = first; number < first + KEYS_PER_ROUND; number++) {
             String key = key(number);
             byte[] value = payload(number);
-            long version =
-                    switch (number % 3) {
-                        case 0 -> map.put(key, value);
-                        case 1 -> map.putIfAbsent(key, value).version();
-                        default -> map.put(key, value, HOUR_MS);
-                    };
+            long version = switch (number % 3) {
+                case 0 -> map.put(key, value);
+                case 1 -> map.putIfAbsent(key, value).version();
+                default -> map.put(key, value, HOUR_MS);
+            };
             values.put(number, line(number, version, map.get(key).orElseThrow().expiryMs(), value));
         }
         if (round > 0) {

@@ -25,8 +25,9 @@ final class MetadataSnapshots {
                 .toList();
         groups.delete(names);
         groups.delete(names);
-        StoredData.await("a snapshot of the metadata group on each host", () -> hosts.stream()
-                .allMatch(MetadataSnapshots::hasSnapshot));
+        StoredData.await(
+                "a snapshot of the metadata group on each host",
+                () -> hosts.stream().allMatch(MetadataSnapshots::hasSnapshot));
     }
 
     private static boolean hasSnapshot(Path host) {

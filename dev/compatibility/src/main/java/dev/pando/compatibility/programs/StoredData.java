@@ -94,12 +94,11 @@ public final class StoredData {
     /** Deterministic binary content: mostly short, sometimes empty, sometimes larger than a segment. */
     static byte[] payload(int number) {
         Random random = new Random(number);
-        int length =
-                switch (number % 25) {
-                    case 7 -> 0;
-                    case 13 -> 3 * SEGMENT_BYTES;
-                    default -> 1 + random.nextInt(400);
-                };
+        int length = switch (number % 25) {
+            case 7 -> 0;
+            case 13 -> 3 * SEGMENT_BYTES;
+            default -> 1 + random.nextInt(400);
+        };
         byte[] payload = new byte[length];
         random.nextBytes(payload);
         return payload;

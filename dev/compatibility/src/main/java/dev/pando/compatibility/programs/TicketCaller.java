@@ -67,8 +67,10 @@ final class TicketCaller {
 
     void awaitMigration(int version) {
         String schema = TicketDatabase.schemaAfter(version);
-        await(TicketService.IN_SQLITE, "migration " + version, all -> all.stream()
-                .anyMatch(line -> line.startsWith(schema)));
+        await(
+                TicketService.IN_SQLITE,
+                "migration " + version,
+                all -> all.stream().anyMatch(line -> line.startsWith(schema)));
     }
 
     private List<String> await(Service service, String what, Predicate<List<String>> condition) {
@@ -101,8 +103,10 @@ final class TicketCaller {
                     submit("later", new Schedule("inherited-" + round, Due.UNDER_NEXT_LEADER)),
                     submit("never", new Schedule("distant-" + round, Due.NEVER)));
             String pending = TicketService.pendingPrefix(expiring);
-            await(service, "the deadlines " + expiring, all -> all.stream()
-                    .noneMatch(line -> line.startsWith(pending)));
+            await(
+                    service,
+                    "the deadlines " + expiring,
+                    all -> all.stream().noneMatch(line -> line.startsWith(pending)));
             return results.stream()
                     .map(line -> TicketOutcomes.RETURNED + service.name() + " " + line)
                     .toList();

@@ -38,12 +38,11 @@ public final class VersionMember {
         RaftOptions options = VersionedIds.register(StoredData.options(Path.of(arguments[3])), version)
                 .maxProtocolLevel(Integer.parseInt(arguments[1]));
         String listen = arguments[4];
-        try (Member member =
-                switch (arguments[2]) {
-                    case "start" -> options.start(listen);
-                    case "join" -> options.join(listen, arguments[5]);
-                    default -> options.resume(listen);
-                }) {
+        try (Member member = switch (arguments[2]) {
+            case "start" -> options.start(listen);
+            case "join" -> options.join(listen, arguments[5]);
+            default -> options.resume(listen);
+        }) {
             System.out.println(member.self().address());
             BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String request = requests.readLine(); request != null; request = requests.readLine()) {

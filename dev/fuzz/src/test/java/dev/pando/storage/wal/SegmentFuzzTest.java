@@ -121,8 +121,9 @@ final class SegmentFuzzTest {
             while (cursor.position() < bytes.length) {
                 Frame frame = cursor.next();
                 assertThat(frame.listed()).hasSize(frame.header().count());
-                frame.entries().forEach(entry -> assertThat(entry.term())
-                        .isEqualTo(frame.header().term()));
+                frame.entries()
+                        .forEach(entry -> assertThat(entry.term())
+                                .isEqualTo(frame.header().term()));
             }
         } catch (BadFrameException expected) {
             // any other exception is a bug

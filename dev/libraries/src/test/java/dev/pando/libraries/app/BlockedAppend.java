@@ -6,7 +6,7 @@ import dev.pando.RaftOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Blocks virtual threads in a member that has lost its quorum, and then runs one more. Needs JDK 21. */
+/** Blocks virtual threads in a member that has lost its quorum, and then runs one more. */
 public final class BlockedAppend {
     private static final int PAYLOAD_BYTES = 512 << 10;
 
@@ -20,9 +20,10 @@ public final class BlockedAppend {
                     .join("127.0.0.1:0", member.self().address())
                     .close();
             for (int i = 0; i < 4; i++) {
-                startVirtual(() -> append(member)); // the first waits for a commit, and the last for capacity
+                Thread.startVirtualThread(
+                        () -> append(member)); // the first waits for a commit, and the last for capacity
             }
-            Thread bystander = startVirtual(() -> {});
+            Thread bystander = Thread.startVirtualThread(() -> {});
             bystander.join(Duration.ofMinutes(1).toMillis());
             System.out.println("starved: " + bystander.isAlive());
         }
@@ -34,11 +35,5 @@ public final class BlockedAppend {
         } catch (RaftException e) {
             // The member has closed.
         }
-    }
-
-    /** Uses reflection, because the project is compiled for Java 17. */
-    private static Thread startVirtual(Runnable task) throws ReflectiveOperationException {
-        return (Thread)
-                Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
     }
 }

@@ -172,7 +172,6 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
         String sql = OwnTables.hideIn(statement.parsed.text());
         // A pool tests its idle connections with a query such as SELECT 1, and never ends that transaction.
@@ -194,7 +193,6 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public @Nullable Rows report(Compiled statement, List<@Nullable Object> values) throws SQLException {
         Optional<Rows> own = pragmas.run(statement.parsed);
         if (own.isPresent()) {
@@ -224,7 +222,6 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
         Step<Step.Written> step = Step.writing(statement.parsed.text(), values);
         boolean mayGuess = !isInTransaction && migration == null;

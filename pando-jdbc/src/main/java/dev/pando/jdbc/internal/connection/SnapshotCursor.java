@@ -27,7 +27,6 @@ final class SnapshotCursor implements Cursor {
         snapshot.addUser();
     }
 
-    @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     static Cursor open(Snapshot snapshot, String sql, List<@Nullable Object> values, long maxRows, CallLimits limits)
             throws SQLException {
         Compiled statement = snapshot.compile(snapshot.pool(), sql);

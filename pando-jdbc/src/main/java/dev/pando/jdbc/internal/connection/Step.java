@@ -40,7 +40,6 @@ interface Step<T> {
     }
 
     /** Returns a step that reads the whole result of a statement. */
-    @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     static Step<Backend.Result> reading(String sql, List<@Nullable Object> values, long maxRows) {
         Step<Backend.Result> work = (pool, backend) -> {
             Compiled statement = backend.compile(pool, sql);
@@ -76,7 +75,6 @@ interface Step<T> {
         }
     }
 
-    @SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
     static Step<Written> writing(String sql, List<@Nullable Object> values) {
         Step<Written> work = (pool, backend) -> {
             Compiled statement = backend.compile(pool, sql);

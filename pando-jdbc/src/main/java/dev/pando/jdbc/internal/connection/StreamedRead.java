@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Repeats a {@code SELECT} that the application has streamed from a snapshot, and returns the digest of its rows. */
-@SuppressWarnings("NullAway") // javac 17 hides the annotations of type arguments in another module
 record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) implements Step<String> {
     /** The functions that may return something else in a second run, as a program of SQLite names them. */
     private static final Pattern VOLATILE = Pattern.compile(

@@ -94,12 +94,11 @@ final class Decisions {
         }
         long appliedMs = nowMs + commit.replayMs(); // the next lease must not pass while the members apply this commit
         WriteLock.Request request = new WriteLock.Request(commit.owner(), commit.leaseMs());
-        WriteLock wanted =
-                switch (commit.afterwards()) {
-                    case RELEASE -> lock.without(commit.owner(), appliedMs);
-                    case KEEP -> lock.requestedBy(request, appliedMs);
-                    case PASS -> lock.without(commit.owner(), appliedMs).requestedBy(request, appliedMs);
-                };
+        WriteLock wanted = switch (commit.afterwards()) {
+            case RELEASE -> lock.without(commit.owner(), appliedMs);
+            case KEEP -> lock.requestedBy(request, appliedMs);
+            case PASS -> lock.without(commit.owner(), appliedMs).requestedBy(request, appliedMs);
+        };
         WriteLock next = withoutAbsent(wanted, commit.owner(), appliedMs);
         if (commit.changes().length == 0) {
             return changeLock(next, true);

@@ -146,8 +146,9 @@ public final class LeaderPlanner {
     }
 
     private void link(Group group) {
-        group.before.voters().stream().filter(hosts::contains).forEach(voter -> edge(group.leader, voter)
-                .add(group));
+        group.before.voters().stream()
+                .filter(hosts::contains)
+                .forEach(voter -> edge(group.leader, voter).add(group));
     }
 
     private NavigableSet<Group> edge(String from, String to) {

@@ -89,15 +89,14 @@ public record ReplicaState(
 
     /** Returns what is wrong with the replica, as a sentence; empty if nothing is. */
     public String trouble() {
-        String what =
-                switch (state) {
-                    case STARTING -> "is starting.";
-                    case STOPPED -> ("is stopped. " + problem()).strip();
-                    case FAILED -> "has failed: " + problem();
-                    case MISSING -> "is missing.";
-                    case UNREACHABLE -> "is unreachable.";
-                    case RUNNING -> troubleWhileRunning();
-                };
+        String what = switch (state) {
+            case STARTING -> "is starting.";
+            case STOPPED -> ("is stopped. " + problem()).strip();
+            case FAILED -> "has failed: " + problem();
+            case MISSING -> "is missing.";
+            case UNREACHABLE -> "is unreachable.";
+            case RUNNING -> troubleWhileRunning();
+        };
         return what.isEmpty() ? "" : "The replica on " + host + " " + what;
     }
 

@@ -404,8 +404,9 @@ public final class BackupReplay implements AutoCloseable {
                 checkIsReset(machine);
                 machine.record().markUsed();
                 try {
-                    machine.run(MachineCall.ON_INDEX_ADVANCED, () -> machine.machine()
-                            .onIndexAdvanced(index));
+                    machine.run(
+                            MachineCall.ON_INDEX_ADVANCED,
+                            () -> machine.machine().onIndexAdvanced(index));
                     machine.run(MachineCall.END_BATCH, machine.machine()::endBatch);
                 } catch (Exception | Error e) {
                     throw machineFailed(machine, "advance to index " + index, e);

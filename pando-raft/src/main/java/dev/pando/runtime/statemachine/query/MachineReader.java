@@ -293,9 +293,10 @@ public final class MachineReader {
         Optional<Map<Long, C>> commands = machine.callOptional(
                 MachineCall.COMMANDS_IF_SESSIONS_ENDED,
                 () -> Optional.of(Map.copyOf(machine.machine().commandsIfSessionsEnded())));
-        commands.orElse(Map.of()).forEach((session, command) -> bySession
-                .computeIfAbsent(session, key -> new ArrayList<>())
-                .add(new HostedMachine.Cleanup<>(machine.type(), command)));
+        commands.orElse(Map.of())
+                .forEach((session, command) -> bySession
+                        .computeIfAbsent(session, key -> new ArrayList<>())
+                        .add(new HostedMachine.Cleanup<>(machine.type(), command)));
     }
 
     /** Submits commands from the state machine loop, because encoding them calls the application. */

@@ -61,12 +61,11 @@ final class RandomCommands {
         if (oneIn(12)) {
             return mergeCommand(own, oneOf(others));
         }
-        Command command =
-                switch (random.nextInt(3)) {
-                    case 0 -> hostCommand(own);
-                    case 1 -> groupCommand(own);
-                    default -> operationCommand(own);
-                };
+        Command command = switch (random.nextInt(3)) {
+            case 0 -> hostCommand(own);
+            case 1 -> groupCommand(own);
+            default -> operationCommand(own);
+        };
         boolean isFromController = oneIn(4);
         if (!isFromController) {
             return command;

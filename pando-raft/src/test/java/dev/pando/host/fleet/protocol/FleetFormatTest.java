@@ -110,8 +110,9 @@ final class FleetFormatTest {
         invalid.add(HexFormat.of().parseHex("7fffffff"));
         invalid.add("\0\0\0\6Commit\0\0\0\10TakeOver".getBytes(UTF_8));
 
-        assertThat(invalid).allSatisfy(bytes -> assertThatIllegalArgumentException()
-                .isThrownBy(() -> Request.decode(ByteBuffer.wrap(bytes))));
+        assertThat(invalid)
+                .allSatisfy(bytes ->
+                        assertThatIllegalArgumentException().isThrownBy(() -> Request.decode(ByteBuffer.wrap(bytes))));
     }
 
     @Test
@@ -136,7 +137,8 @@ final class FleetFormatTest {
         assertThat(HexFormat.of().formatHex(codec.encode(released)))
                 .isEqualTo("00".repeat(16) + "0100000000" + "0100000000");
         assertThat(codec.encode(extended)).startsWith(codec.encode(released));
-        assertThat(List.of(released, extended)).allSatisfy(location -> assertThat(codec.decode(codec.encode(location)))
-                .isEqualTo(location));
+        assertThat(List.of(released, extended))
+                .allSatisfy(location ->
+                        assertThat(codec.decode(codec.encode(location))).isEqualTo(location));
     }
 }

@@ -50,7 +50,7 @@ public final class DiskSpace {
     }
 
     private boolean rejectsWrite() {
-        Path probe = directory.resolve("probe-" + Thread.currentThread().getId());
+        Path probe = directory.resolve("probe-" + Thread.currentThread().threadId());
         try (Disk.File file = disk.create(probe)) {
             file.write(ByteBuffer.allocate(PROBE_BYTES), 0);
             return false;

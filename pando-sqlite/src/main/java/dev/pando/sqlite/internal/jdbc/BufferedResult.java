@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.jdbc4.JDBC4ResultSet;
 
 /**
  * Presents {@link Rows} as the driver presents a result that it streams. The current row is bound to the <i>echo</i>, a
@@ -16,7 +15,7 @@ import org.sqlite.jdbc4.JDBC4ResultSet;
  * parameter cannot carry: the columns' declarations, and the stored bytes of a text. One thread uses it at a time.
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
-final class BufferedResult extends JDBC4ResultSet {
+final class BufferedResult extends DescribedColumns {
     final Compiled echo;
 
     private final Rows rows;
@@ -26,11 +25,9 @@ final class BufferedResult extends JDBC4ResultSet {
 
     /** @param echo compiled from {@link #echoOf} */
     BufferedResult(Rows rows, Compiled echo) throws SQLException {
-        super(echo);
+        super(echo, rows.columns().size());
         this.rows = rows;
         this.echo = echo;
-        cols = rows.columns().stream().map(Rows.Column::name).toArray(String[]::new);
-        colsMeta = cols;
         open = true;
         emptyResultSet = rows.values().isEmpty();
         current = rowAt(0);
@@ -112,6 +109,17 @@ final class BufferedResult extends JDBC4ResultSet {
     public byte @Nullable [] getBytes(int column) throws SQLException {
         Object value = current.get(markCol(column));
         return value instanceof Rows.StoredText stored ? stored.bytes().clone() : super.getBytes(column);
+    }
+
+    @Override
+    public int findColumn(String name) throws SQLException {
+        List<Rows.Column> columns = rows.columns();
+        for (int i = 0; i < columns.size(); i++) {
+            if (name.equalsIgnoreCase(columns.get(i).name())) {
+                return i + 1;
+            }
+        }
+        throw new SQLException("no such column: '" + name + "'");
     }
 
     private Rows.Column columnAt(int column) throws SQLException {

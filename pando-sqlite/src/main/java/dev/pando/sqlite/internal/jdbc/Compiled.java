@@ -155,8 +155,7 @@ public final class Compiled extends JDBC4PreparedStatement {
     /** The driver forgets the columns when a result is closed. */
     @Override
     public ResultSetMetaData getMetaData() throws SQLException {
-        rs.colsMeta = pointer.safeRun(DB::column_names);
-        return super.getMetaData();
+        return new DescribedColumns(this, pointer.safeRunInt(DB::column_count));
     }
 
     /** Ends any execution. The driver has already finalized a statement after most failures. */

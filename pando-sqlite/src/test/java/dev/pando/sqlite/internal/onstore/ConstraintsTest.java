@@ -99,8 +99,9 @@ final class ConstraintsTest {
                 named("prepared batch", (c, sql) -> preparedBatch(c, sql).executeBatch()),
                 named("large prepared batch", (c, sql) -> preparedBatch(c, sql).executeLargeBatch()),
                 named("RETURNING", (c, sql) -> rows(c, sql + " RETURNING *")),
-                named("unread RETURNING", (c, sql) -> c.prepareStatement(sql + " RETURNING *")
-                        .execute()),
+                named(
+                        "unread RETURNING",
+                        (c, sql) -> c.prepareStatement(sql + " RETURNING *").execute()),
                 named("only the cause", (c, sql) -> {
                     try (Statement batch = batch(c, sql)) {
                         batch.executeBatch();

@@ -65,11 +65,13 @@ final class RollbackTest {
                 named("abort", c -> c.abort(Runnable::run)),
                 named("unwrap", c -> c.unwrap(Connection.class).rollback()),
                 named("metadata", c -> c.getMetaData().getConnection().rollback()),
-                named("result", c -> c.createStatement()
-                        .executeQuery("SELECT * FROM t")
-                        .getStatement()
-                        .getConnection()
-                        .rollback()),
+                named(
+                        "result",
+                        c -> c.createStatement()
+                                .executeQuery("SELECT * FROM t")
+                                .getStatement()
+                                .getConnection()
+                                .rollback()),
                 named("execute", c -> rows(c, "/* undo */ rollback transaction;")),
                 named("executeUpdate", c -> c.createStatement().executeUpdate("ROLLBACK")),
                 named("prepared", c -> c.prepareStatement("ROLLBACK").executeUpdate()),

@@ -72,9 +72,11 @@ final class AbandonedSqlTest {
                 .handlerTimeout(Duration.ofSeconds(2))
                 .onCommand(Run.class, (db, run) -> db.createStatement().executeUpdate(run.sql()))
                 .onVoidCommand(Overrun.class, (db, overrun) -> overrun(db, overrun.fault()))
-                .onQuery(Names.class, (db, names) -> db.createStatement()
-                        .executeQuery("SELECT coalesce(group_concat(name), '') FROM note")
-                        .getString(1))
+                .onQuery(
+                        Names.class,
+                        (db, names) -> db.createStatement()
+                                .executeQuery("SELECT coalesce(group_concat(name), '') FROM note")
+                                .getString(1))
                 .onQuery(
                         Stall.class,
                         (db, stall) ->

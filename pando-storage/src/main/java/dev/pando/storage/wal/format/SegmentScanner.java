@@ -183,13 +183,11 @@ public final class SegmentScanner {
         if (header.previousCrc() != lastCrc) {
             throw new BadFrameException(frame.offset(), 0, "the frame does not chain to the previous frame.");
         }
-        boolean fits =
-                switch (header.type()) {
-                    case ENTRIES -> header.count() > 0 && header.firstIndex() == end.index() + 1;
-                    case TRUNCATE ->
-                        header.count() == 0 && header.firstIndex() >= 1 && header.firstIndex() <= end.index();
-                    case MENDED -> header.firstIndex() >= 1 && header.firstIndex() <= end.index() + 1;
-                };
+        boolean fits = switch (header.type()) {
+            case ENTRIES -> header.count() > 0 && header.firstIndex() == end.index() + 1;
+            case TRUNCATE -> header.count() == 0 && header.firstIndex() >= 1 && header.firstIndex() <= end.index();
+            case MENDED -> header.firstIndex() >= 1 && header.firstIndex() <= end.index() + 1;
+        };
         boolean commits = header.commitIndex() <= header.lastIndexAfter();
         if (!fits || !commits || header.syncMark() > frame.offset()) {
             throw new BadFrameException(

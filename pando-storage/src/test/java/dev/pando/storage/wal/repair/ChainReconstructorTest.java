@@ -502,12 +502,11 @@ class ChainReconstructorTest {
         int crashes = 0;
         for (int seed = 0; seed < 400; seed++) {
             Path path = stored.segments().get(seed % 4);
-            MemoryDisk disk =
-                    switch (seed / 4 % 3) {
-                        case 0 -> without(stored, path);
-                        case 1 -> truncated(stored, path, 5000);
-                        default -> overwritten(stored, path, 0, 1);
-                    };
+            MemoryDisk disk = switch (seed / 4 % 3) {
+                case 0 -> without(stored, path);
+                case 1 -> truncated(stored, path, 5000);
+                default -> overwritten(stored, path, 0, 1);
+            };
             disk.dieAtOperation(1 + seed / 12 % 20);
             try {
                 repair(scan(disk), having(stored.entries()));

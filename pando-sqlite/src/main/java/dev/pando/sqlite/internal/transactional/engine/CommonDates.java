@@ -180,14 +180,13 @@ final class CommonDates {
         byte[] bytes = modifier.getBytes(StandardCharsets.ISO_8859_1);
         int space = modifier.indexOf(' ');
         int amount = space > start && space - start <= MAX_AMOUNT_DIGITS ? number(bytes, start, space) : -1;
-        long unitMs =
-                switch (modifier.substring(space + 1)) {
-                    case "second", "seconds" -> 1_000;
-                    case "minute", "minutes" -> MINUTE_MS;
-                    case "hour", "hours" -> HOUR_MS;
-                    case "day", "days" -> DAY_MS;
-                    default -> 0;
-                };
+        long unitMs = switch (modifier.substring(space + 1)) {
+            case "second", "seconds" -> 1_000;
+            case "minute", "minutes" -> MINUTE_MS;
+            case "hour", "hours" -> HOUR_MS;
+            case "day", "days" -> DAY_MS;
+            default -> 0;
+        };
         if (amount < 0 || unitMs == 0) {
             return UNKNOWN;
         }

@@ -1,4 +1,4 @@
-package dev.pando.storage;
+package dev.pando.storage.files;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,11 +17,7 @@ import java.util.Set;
  * of its directory.
  *
  * <p>A library such as SQLite or RocksDB chooses the modes of its files, so it must be given a private directory.
- *
- * @hidden Internal.
- * @since 0.8
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class PrivateFiles {
     private static final String FILE_MODE = "rw-------";
     private static final String DIRECTORY_MODE = "rwx------";

@@ -1,4 +1,4 @@
-package dev.pando.storage;
+package dev.pando.storage.files;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
