@@ -1,7 +1,6 @@
 /** Durable storage for Pando: the write-ahead log, snapshots, the data directory and the disk abstraction. */
 @SuppressWarnings("module") // the modules that packages are exported to are built later
 module dev.pando.storage {
-    requires static jdk.unsupported;
     requires static transitive org.jspecify;
     requires transitive dev.pando.core;
     requires org.slf4j;

@@ -76,6 +76,7 @@ final class ClientOfClusterTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void clientOfAFollowerReadsStatusAndMakesItLeave() {
         Member follower = members.get(2) == leader() ? members.get(1) : members.get(2);
         try (PandoClient client = connect(follower)) {

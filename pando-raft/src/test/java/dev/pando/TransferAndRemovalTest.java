@@ -52,6 +52,7 @@ final class TransferAndRemovalTest {
         return members.stream().filter(Member::isLeader).findFirst().orElseThrow();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private Member follower() {
         Member leader = leader();
         return members.stream().filter(member -> member != leader).findFirst().orElseThrow();

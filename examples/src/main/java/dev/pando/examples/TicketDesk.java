@@ -14,7 +14,7 @@ import java.util.concurrent.Flow;
  * Issues tickets, numbered from 1 in request order. Each log payload is the name of a customer who wants a ticket.
  * Every member of the cluster assigns the same ticket to the same name.
  */
-public class TicketDesk implements Flow.Subscriber<Entry> {
+public final class TicketDesk implements Flow.Subscriber<Entry> {
     private final Member member;
     private final List<Ticket> tickets = new ArrayList<>();
 

@@ -105,6 +105,7 @@ final class TlsFileOptionsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "--tls-keystore a|must be given together",
                 "--tls-spiffe-member spiffe://a/b|must be given together",

@@ -37,7 +37,7 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         GET    | /log?form=1              |                             | 400 | 'form'
         GET    | /log?from=0              |                             | 400 | 'from' must be an integer from 1
         GET    | /log?from=x              |                             | 400 | 'from' must be an integer from 1

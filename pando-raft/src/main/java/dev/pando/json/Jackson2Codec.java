@@ -23,6 +23,7 @@ final class Jackson2Codec<T> implements Codec<T> {
     private final ObjectWriter writer;
     private final ObjectReader reader;
 
+    @SuppressWarnings("ReferenceEquality")
     private Jackson2Codec(ObjectMapper mapper, Type declared) {
         boolean isDefault = mapper == DEFAULT;
         ObjectMapper extended = isDefault ? mapper : withJdkTypes(mapper, declared);

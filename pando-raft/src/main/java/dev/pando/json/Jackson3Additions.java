@@ -75,6 +75,7 @@ final class Jackson3Additions extends SimpleModule {
     private static final class Tags extends StdTypeResolverBuilder {
         private final SealedCases cases;
 
+        @SuppressWarnings("deprecation") // Jackson 3.0 has only this constructor
         Tags(SealedCases cases) {
             super(TAGGED);
             this.cases = cases;

@@ -187,6 +187,7 @@ final class Database {
     }
 
     /** Writes a set to RocksDB as one batch, and clears the set. */
+    @SuppressWarnings("ReferenceEquality")
     void drain(WriteSet writes) throws RocksDBException {
         if (writes.isEmpty()) {
             return;

@@ -124,6 +124,7 @@ abstract class Scope {
             return access(() -> Optional.ofNullable(lookUp(key))).orElse(null);
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private byte @Nullable [] lookUp(byte[] key) throws RocksDBException {
             byte[] value = unwritten(family, key);
             if (value == null) {

@@ -29,6 +29,7 @@ final class HeapMachine<S> extends ServiceMachine<S, S> implements AutoCloseable
     }
 
     /** Rejects a factory like {@code () -> bean}, on whose state a replay would apply the commands a second time. */
+    @SuppressWarnings("ReferenceEquality")
     static void requireNewInstances(Supplier<?> factory) {
         Object first = Objects.requireNonNull(factory.get(), "The factory returned null instead of a state.");
         Object second = factory.get();

@@ -1,10 +1,10 @@
 package dev.pando.storage;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -21,30 +21,34 @@ final class FileDiskDirectIo {
      */
     private static final String PROPERTY = "pando.uncachedWriting";
 
-    private static final boolean IS_ENABLED = !"false".equals(System.getProperty(PROPERTY)) && isModulePresent();
+    /** Null if direct I/O is disabled or unavailable. */
+    private static final @Nullable OpenOption DIRECT =
+            "false".equals(System.getProperty(PROPERTY)) ? null : findOption();
 
     /** The last device found to have a compatible block size. Cached because the check scans all mounts. */
     private volatile @Nullable Object compatibleDevice;
 
-    /** Returns whether {@link ExtendedOpenOption} can be loaded, and logs the fallback if it cannot. */
-    private static boolean isModulePresent() {
-        boolean isPresent = ModuleLayer.boot().findModule("jdk.unsupported").isPresent();
-        if (!isPresent) {
+    /** Uses reflection, because javac's warning about this class cannot be suppressed. Logs if the class is missing. */
+    private static @Nullable OpenOption findOption() {
+        try {
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return (OpenOption) options.getField("DIRECT").get(null);
+        } catch (ReflectiveOperationException e) {
             LoggerFactory.getLogger(FileDisk.class)
                     .info("Direct I/O is unavailable without the module jdk.unsupported, so storage uses buffered I/O."
                             + " Durability is the same. To use direct I/O, pass --add-modules jdk.unsupported to java"
                             + " or jlink.");
+            return null;
         }
-        return isPresent;
     }
 
     /** Opens a file for direct I/O. Returns null if that is not possible; the caller then opens the file normally. */
     @Nullable FileChannel open(Path path, StandardOpenOption mode) throws IOException {
-        if (!IS_ENABLED) {
+        if (DIRECT == null) {
             return null;
         }
         try {
-            return isBlockSizeCompatible(path) ? FileChannel.open(path, mode, ExtendedOpenOption.DIRECT) : null;
+            return isBlockSizeCompatible(path) ? FileChannel.open(path, mode, DIRECT) : null;
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException | UnsupportedOperationException e) {

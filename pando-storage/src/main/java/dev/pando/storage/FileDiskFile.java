@@ -97,6 +97,7 @@ final class FileDiskFile implements Disk.File {
         return reader;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private synchronized void reopen(FileChannel channel, ClosedChannelException cause) throws IOException {
         if (closed) {
             throw cause;

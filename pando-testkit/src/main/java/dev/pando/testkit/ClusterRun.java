@@ -85,6 +85,7 @@ final class ClusterRun extends Run implements Cluster.Host {
     private final LeaderCount leaders = new LeaderCount();
     private long lastScanNanos;
 
+    @SuppressWarnings("ReferenceEquality")
     ClusterRun(SimulationOptions options, long seed, Trace trace, Load.@Nullable Factory application) {
         super(options, seed, trace);
         if (options.groups() > 0) {

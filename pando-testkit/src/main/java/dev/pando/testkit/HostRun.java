@@ -104,6 +104,7 @@ final class HostRun extends Run {
                 : new ReplicaOperator(new FleetPlacement(name, hosts, fleet), hosts, supervisor, onStep);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void observe(GroupHistory group) {
         Situations.detectors(group.history(), reached, faults::isPartitioned).forEach(group.history()::add);
         group.history().add(faults.observer());

@@ -41,6 +41,7 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     }
 
     /** Reports a new machine. If the run is traced, also taps the network so that packets are reported. */
+    @SuppressWarnings("ReferenceEquality")
     void machine(SimulatedMachine machine) {
         if (hosts.putIfAbsent(machine.host(), machine.number()) == null) {
             trace.machine(world.nowNanos(), machine.number(), machine.host());

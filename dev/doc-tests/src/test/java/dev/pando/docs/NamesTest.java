@@ -86,8 +86,8 @@ final class NamesTest {
 
     @Test
     void namedOptionsExist() throws IOException {
-        // Flags of kubectl, Spring, java and env.
-        Set<String> options = new HashSet<>(Set.of("--replicas", "--pando", "--add-modules", "--default-signal"));
+        // Flags of kubectl, Spring and java.
+        Set<String> options = new HashSet<>(Set.of("--replicas", "--pando", "--add-modules", "--enable-native-access"));
         for (Path file : Documentation.sources()) {
             Matcher declared = DECLARED_OPTION.matcher(Files.readString(file));
             while (declared.find()) {

@@ -188,6 +188,7 @@ public final class Entries extends AbstractList<LogEntry> {
         }
 
         /** Adds a record that is known to be valid. */
+        @SuppressWarnings("ReferenceEquality")
         void add(byte[] bytes, int offset, int length) {
             boolean isNext = first != null
                     && bytes == first.bytes()

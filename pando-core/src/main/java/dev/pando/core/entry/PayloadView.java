@@ -27,6 +27,7 @@ public final class PayloadView {
      * Returns the payload of the entry at a position of a run, between the position and limit of a read-only buffer.
      * The buffer is valid only until the next call.
      */
+    @SuppressWarnings("ReferenceEquality")
     public ByteBuffer of(EntryRun run, int position) {
         if (run.first().bytes() != bytes) {
             bytes = run.first().bytes();

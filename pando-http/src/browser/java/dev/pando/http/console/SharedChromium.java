@@ -31,7 +31,6 @@ final class SharedChromium implements ParameterResolver, AfterEachCallback {
     /** JUnit closes the browser at the end of the run. */
     private static Chromium chromium(ExtensionContext context) {
         ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
-        return Objects.requireNonNull(
-                store.getOrComputeIfAbsent(Chromium.class, type -> new Chromium(), Chromium.class));
+        return Objects.requireNonNull(store.computeIfAbsent(Chromium.class, type -> new Chromium(), Chromium.class));
     }
 }

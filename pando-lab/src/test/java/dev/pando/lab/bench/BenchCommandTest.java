@@ -158,6 +158,7 @@ final class BenchCommandTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "bench --members 0              | --members must be 1 to 9, not 0",
                 "bench --in-flight 0            | --in-flight must be 1 to 65536, not 0",

@@ -167,6 +167,7 @@ final class ChaosCommandTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "--minutes 0         | --minutes must be 0.05 to 1440, not 0",
                 "--minutes 2000      | --minutes must be 0.05 to 1440, not 2000",

@@ -114,6 +114,7 @@ public final class LeaveRequest implements ConnectionHandler {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void closed(Connection closed, CloseReason reason) {
         loop.execute(() -> {
             if (closed == connection) {
@@ -122,6 +123,7 @@ public final class LeaveRequest implements ConnectionHandler {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void send(Connection opened) {
         if (opened == connection && !result.isDone()) {
             wasSentBefore = wasSent;
@@ -130,6 +132,7 @@ public final class LeaveRequest implements ConnectionHandler {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void onPacket(Connection from, Packet packet) {
         if (from != connection || result.isDone()) {
             return;

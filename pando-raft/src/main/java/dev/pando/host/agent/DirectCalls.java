@@ -15,6 +15,7 @@ import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -68,7 +69,8 @@ final class DirectCalls {
     }
 
     private CompletableFuture<Void> removeObsoleteReplica(Reconciler reconciler, String name) {
-        return reconciler.removeObsolete(Stream.ofNullable(host.view(name)).toList());
+        return reconciler.removeObsolete(
+                Optional.ofNullable(host.view(name)).stream().toList());
     }
 
     private CompletableFuture<LocalMember> launchAndActivate(

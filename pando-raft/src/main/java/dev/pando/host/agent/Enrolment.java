@@ -33,6 +33,7 @@ import dev.pando.transport.HostPacket.Operation;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -200,8 +201,7 @@ final class Enrolment {
 
     /** Returns the addresses of the replica's peers. A new host is among them before it is among the contacts. */
     private Stream<String> metadataMembers() {
-        return Stream.ofNullable(host.view(GroupNames.METADATA))
-                .flatMap(replica -> Stream.ofNullable(replica.member()))
+        return Optional.ofNullable(host.view(GroupNames.METADATA)).map(replica -> replica.member()).stream()
                 .flatMap(member -> GroupRecord.membersOf(member.roster()).stream())
                 .map(entry -> entry.server().address())
                 .filter(address -> !UnknownAddress.is(address));

@@ -2,6 +2,7 @@ package dev.pando.host.agent;
 
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.protocol.HostInfo;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class RemoteQuorum {
      * itself, but must be asked again, or its report of a quorum would outlast the quorum.
      */
     Stream<String> addresses() {
-        return Stream.ofNullable(hostWithQuorum)
+        return Optional.ofNullable(hostWithQuorum).stream()
                 .flatMap(other -> Stream.concat(other.neighbours().stream(), Stream.of(other.address())));
     }
 

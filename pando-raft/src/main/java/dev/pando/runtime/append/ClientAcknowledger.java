@@ -74,6 +74,7 @@ final class ClientAcknowledger {
         return !isRejected;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void connectionClosed(Connection client) {
         outbox.connectionClosed(client);
         List<Long> sessions = new ArrayList<>();

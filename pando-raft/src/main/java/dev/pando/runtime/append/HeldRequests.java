@@ -67,6 +67,7 @@ final class HeldRequests {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void connectionClosed(Connection client) {
         held.removeIf(waiting -> waiting.client() == client);
         heldBytes = held.stream().mapToLong(Held::bytes).sum();

@@ -121,6 +121,7 @@ final class SessionOpener {
         pending.clear();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void detach(long session, Connection client) {
         Request request = pending.get(session);
         if (request != null && request.client() == client) {
@@ -128,6 +129,7 @@ final class SessionOpener {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void connectionClosed(Connection client) {
         pending.values().removeIf(request -> request.client() == client);
     }

@@ -418,6 +418,7 @@ public final class LocalLog implements Log {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private CompletableFuture<Void> beginCompaction(long until, Iterable<byte[]> events) {
         long lastIndex = CompactionIndex.of(until);
         checkEvents(events);

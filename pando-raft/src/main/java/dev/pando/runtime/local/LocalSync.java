@@ -262,6 +262,7 @@ public final class LocalSync implements Sync {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void forget(long index, CompletableFuture<Void> future) {
         synchronized (lock) {
             List<CompletableFuture<Void>> same = awaiting.get(index);

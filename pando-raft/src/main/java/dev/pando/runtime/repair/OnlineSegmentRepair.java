@@ -76,6 +76,7 @@ final class OnlineSegmentRepair {
         this.resources = resources;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void onCorruption(CorruptLogException corruption, Runnable retry) {
         SegmentRepair segment = repairs.get(corruption.file());
         if (segment == null) {

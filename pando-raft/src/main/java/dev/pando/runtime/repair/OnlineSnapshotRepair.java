@@ -81,6 +81,7 @@ final class OnlineSnapshotRepair {
         this.nextTransferNanos = node.loop().nanoTime();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void onCorruption(CorruptLogException corruption, Runnable retry) {
         if (!store.isDamaged()) {
             retry.run(); // the snapshot has already been replaced

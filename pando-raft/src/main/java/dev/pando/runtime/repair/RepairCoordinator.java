@@ -57,6 +57,7 @@ public final class RepairCoordinator implements CorruptionListener {
      * Handles a read error that is not corruption, such as too many open files. Stops the member if a reader is
      * waiting; otherwise only logs the error, since a later read may succeed.
      */
+    @SuppressWarnings("ReferenceEquality")
     private void onReadError(IOException failure, Runnable retry) {
         if (retry == NO_RETRY) {
             node.log().warn("Could not read stored data; it will be read again later: {}", failure.toString());

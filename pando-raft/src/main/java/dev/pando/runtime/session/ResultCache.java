@@ -88,6 +88,7 @@ public final class ResultCache {
         }
 
         /** Skips rewriting an identical reference, which is common and would still cost a GC write barrier. */
+        @SuppressWarnings("ReferenceEquality")
         private void put(long sequence, byte[] result, long order) {
             int slot = slot(sequence);
             if (encoded[slot] != result) {

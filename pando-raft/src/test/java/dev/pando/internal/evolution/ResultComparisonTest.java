@@ -129,6 +129,7 @@ final class ResultComparisonTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void resultsOfDifferentKindsOfCodecAreNotCompared() {
         List<Codec<?>> kinds =
                 List.of(Codec.longs(), Codec.strings(), Codec.bytes(), new LengthOnly(), JsonCodec.of(Long.class));

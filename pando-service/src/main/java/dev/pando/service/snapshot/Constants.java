@@ -127,6 +127,7 @@ final class Constants {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void add(String name, Object value) {
         int id = Integer.MIN_VALUE + (int) (Fingerprint.ofText(name) >>> 35);
         while (byId.containsKey(id)) {

@@ -104,7 +104,7 @@ final class Containers {
     }
 
     /** Returns whether reading a key moves it to the end. The map must find its keys, and is left in its order. */
-    @SuppressWarnings("unchecked") // only an empty clone receives keys of another type
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // only an empty clone receives keys of another type
     static boolean hasAccessOrder(Object container) {
         if (!(container instanceof LinkedHashMap<?, ?> map)) {
             return false;

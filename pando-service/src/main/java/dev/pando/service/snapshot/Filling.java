@@ -49,6 +49,7 @@ record Filling(
     }
 
     /** @param first 0 to compare with the elements or keys, and 1 with the values */
+    @SuppressWarnings("ReferenceEquality")
     private boolean isInOrder(Collection<?> elements, int first) {
         int position = first;
         for (Object element : elements) {

@@ -46,6 +46,7 @@ final class ObjectShape implements Shape {
             return value != null && !(value instanceof Record) && !shape.isImmutable(value);
         }
 
+        @SuppressWarnings("ReferenceEquality")
         boolean isSameIn(Object owner, Object other) {
             Object value = field.read(owner);
             Object otherValue = field.read(other);
@@ -174,6 +175,7 @@ final class ObjectShape implements Shape {
         return restoreRecord(components, in);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private Object restoreRecord(List<@Nullable Object> components, Restore restore) {
         components.replaceAll(restore::argumentFor);
         Object restored = construct(components);
@@ -250,6 +252,7 @@ final class ObjectShape implements Shape {
     }
 
     /** Returns a new instance's initial value, unless all instances share it, so that it must not be filled. */
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable Object ownValueOf(Part part, @Nullable Object instance, Restore restore) {
         if (instance == null || empty == null || !part.shape().hasIdentity()) {
             return null;

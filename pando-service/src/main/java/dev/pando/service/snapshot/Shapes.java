@@ -148,6 +148,7 @@ final class Shapes {
     /** An {@code Optional}, as an array of its value or of null. */
     private record OptionalValue(Shape content) implements Shape {
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public Object copy(Object value, @Nullable Object initial, TrialRestore trial) throws IOException {
             Object present = ((Optional<?>) value).orElse(null);
             Object copy = trial.copy(content, present, null);

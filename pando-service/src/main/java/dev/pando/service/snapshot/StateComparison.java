@@ -103,6 +103,7 @@ final class StateComparison {
         field = outer;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void compareContainers(Object original, Object restored) throws IOException {
         Collection<?> keys = Containers.keysOf(original);
         if (keys.size() != Containers.keysOf(restored).size()) {
@@ -122,6 +123,7 @@ final class StateComparison {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void compareSettings(Object original, Object restored) throws IOException {
         Property owner = Objects.requireNonNull(field);
         Object backing = Containers.backingOf(original);
@@ -153,6 +155,7 @@ final class StateComparison {
     }
 
     /** A view is restored as a copy, which neither follows later changes nor finds keys in another spelling. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean isLostByCopy(Object backing, Object restoredBacking) {
         Object comparator = Containers.comparatorOf(backing);
         boolean isLenient = comparator == String.CASE_INSENSITIVE_ORDER || comparator instanceof Collator;
@@ -179,6 +182,7 @@ final class StateComparison {
         return keySets;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void requireSameOrder(Collection<?> original, Collection<?> restored) throws IOException {
         Iterator<?> others = restored.iterator();
         for (Object element : original) {

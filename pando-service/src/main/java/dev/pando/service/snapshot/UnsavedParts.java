@@ -53,6 +53,7 @@ final class UnsavedParts {
      *
      * @param sorted the elements that the parts sort; null if they are not comparators
      */
+    @SuppressWarnings("ReferenceEquality")
     boolean compare(
             @Nullable Object original, @Nullable Object restored, Property field, @Nullable Collection<?> sorted) {
         if (original == restored) {

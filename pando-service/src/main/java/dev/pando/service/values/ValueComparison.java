@@ -129,6 +129,7 @@ final class ValueComparison {
         /** The objects that are being compared. With Jackson's object ids, a value may have cycles. */
         private final Set<Object> open = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
+        @SuppressWarnings("ReferenceEquality")
         @Nullable Difference compare(@Nullable Object value, @Nullable Object copy, @Nullable Property field) {
             if (value == copy || (value == null && isAbsent(copy))) {
                 return null;

@@ -160,6 +160,7 @@ final class SnapshotPropertyTest {
             }
         }
 
+        @SuppressWarnings("ReferenceEquality")
         String describe(Value value) {
             if (value == Absent.INSTANCE || value == Text.BLANK) {
                 return "the constant " + value.getClass();
@@ -175,6 +176,7 @@ final class SnapshotPropertyTest {
         }
 
         /** Finds each value by its identity, so that a copy shows. */
+        @SuppressWarnings("ReferenceEquality")
         private String positionsOf(Collection<Value> parts) {
             return parts.stream()
                     .map(part ->

@@ -33,6 +33,7 @@ final class DiskCopy {
     }
 
     /** Returns whether a host has the same id as this copy. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isOf(OperatedHost host) {
         return host.directory.hostId == hostId;
     }

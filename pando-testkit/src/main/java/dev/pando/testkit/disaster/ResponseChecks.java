@@ -165,12 +165,14 @@ final class ResponseChecks {
                 .anyMatch(replica -> replica.cluster().equals(recovered.id));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static boolean isCopyOfExistingHost(OperatedHost copy) {
         OperatedHost original = copy.directory.original;
         return original != null && original.directory.hostId == copy.directory.hostId;
     }
 
     /** Returns why a cluster must have its own writes; empty if the operator has undermined their quorum. */
+    @SuppressWarnings("ReferenceEquality")
     private Optional<String> whyMustKeep(Call call, OperatedHost host, ClusterFacts server, BitSet missed) {
         if (!server.guaranteed(missed).isEmpty()) {
             return Optional.of("no earlier copy of a disk accounts for that");

@@ -146,7 +146,7 @@ public final class Subject<C, R> {
         return create(hasDirectory() ? directories.create() : null, Check.FACTORY, () -> "The factory");
     }
 
-    @SuppressWarnings("unchecked") // the factory supplies state machines of these types
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the factory supplies state machines of these types
     private Instance<C, R> create(@Nullable Path directory, Check check, Supplier<String> caller) {
         StateMachine<C, R> machine = check.call(
                 caller,

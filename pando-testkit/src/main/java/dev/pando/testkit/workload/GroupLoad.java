@@ -162,6 +162,7 @@ public final class GroupLoad {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean hasCapacity(Object caller) {
         return open() < plan.depth()
                 || pending.stream().filter(call -> call.caller() == caller).count() < plan.depth();

@@ -224,6 +224,7 @@ public final class SimulatedMachine {
     }
 
     /** Returns whether the running process is repairing the log, after which the member is started. */
+    @SuppressWarnings("ReferenceEquality")
     public boolean isRepairing() {
         return process != null && process == repairing;
     }
@@ -314,6 +315,7 @@ public final class SimulatedMachine {
      * @param then called with the failure, or with null if the member can now start; not called if the process ends for
      *     another reason
      */
+    @SuppressWarnings("ReferenceEquality")
     public void repair(List<String> via, Consumer<@Nullable Throwable> then) {
         SimulatedProcess begun = begin(CoreObserver.NONE);
         begun.setStartupOnly();
@@ -353,6 +355,7 @@ public final class SimulatedMachine {
         decideAndStart(bootstrap -> bootstrap.watchAddress(address()).thenApply(unclaimed -> alone), failed);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void decideAndStart(
             Function<MemberBootstrap, CompletableFuture<Discovered>> decide, Consumer<RaftException> failed) {
         SimulatedProcess begun = begin(CoreObserver.NONE);

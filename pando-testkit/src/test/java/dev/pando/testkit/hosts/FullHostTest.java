@@ -68,7 +68,7 @@ final class FullHostTest {
 
     @Test
     void aFailedFsyncStopsOnlyItsReplica() {
-        s.runFor(30_000); // an idle sole voter has then recorded the end of its log
+        s.runFor(3_000); // an idle sole voter has then recorded the end of its log
         host.disk().failSync(1);
         s.runFor(30_000);
         s.failureOf(s.appendAsync(host, "a", "rejected"));

@@ -124,6 +124,7 @@ final class ChannelStreams implements AutoCloseable {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public int read(byte[] target, int offset, int length) throws IOException {
             if (length == 0) {
                 return 0;

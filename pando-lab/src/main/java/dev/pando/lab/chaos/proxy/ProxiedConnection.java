@@ -67,6 +67,7 @@ final class ProxiedConnection {
      *
      * @param scratch a temporary read buffer
      */
+    @SuppressWarnings("ReferenceEquality")
     void ready(SelectionKey key, ByteBuffer scratch, Faults faults) throws IOException {
         if (!isOpen()) {
             return;

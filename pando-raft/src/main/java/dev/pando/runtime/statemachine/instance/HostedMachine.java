@@ -710,6 +710,7 @@ public final class HostedMachine<C, R> {
         return hasState;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private CommandOutcome<R> outcome(R result) {
         CommandOutcome<R> previous = last;
         if (previous != null && previous.value() == result) {

@@ -186,6 +186,7 @@ public final class MachineLifecycle {
     }
 
     /** Calls the factory before the predecessor is closed, because the factory may return that instance again. */
+    @SuppressWarnings("ReferenceEquality")
     private HostedMachine<?, ?> createOnHeap(RegisteredMachine<?, ?> spec) {
         int id = spec.type().id();
         HostedMachine<?, ?> previous = ending.get(id);
@@ -216,6 +217,7 @@ public final class MachineLifecycle {
      * Returns whether a factory has the instance in a field, as {@code () -> instance} does. Calling the factory a
      * second time would show that too, but the application could notice the call.
      */
+    @SuppressWarnings("ReferenceEquality")
     private static boolean hasCaptured(Object factory, HostedMachine<?, ?> hosted) {
         if (!hosted.holdsResources()) {
             return false; // there is nothing to close, so the owner does not matter
@@ -283,6 +285,7 @@ public final class MachineLifecycle {
         resources.loops().machines.schedule(WARNING_DELAY_NANOS, () -> warnIfStillWaiting(task));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void warnIfStillWaiting(Runnable task) {
         if (onUnused != task) {
             return;

@@ -150,6 +150,7 @@ public final class BackupReplay implements AutoCloseable {
     }
 
     /** Returns whether the factory returns this instance again, so that the restored member will use it. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean isReused(HostedMachine<?, ?> machine) {
         if (machine.directory() != null || !machine.holdsResources()) {
             return false;

@@ -112,6 +112,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         };
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable Object dispatch(Object self, Method method, Object[] arguments) throws SQLException {
         return switch (method.getName()) {
             case "equals" -> self == arguments[0];

@@ -46,6 +46,7 @@ public final class MetadataConnection implements InvocationHandler {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws Throwable {
         Object[] arguments = given == null ? new Object[0] : given;
         if (connection == null && Statement.class.isAssignableFrom(method.getReturnType())) {
