@@ -14,7 +14,7 @@ import java.util.concurrent.Flow;
  * Issues tickets, numbered from 1 in request order. Each log payload is the name of a customer who wants a ticket.
  * Every member of the cluster assigns the same ticket to the same name.
  */
-public final class TicketDesk implements Flow.Subscriber<Entry> {
+public class TicketDesk implements Flow.Subscriber<Entry> {
     private final Member member;
     private final List<Ticket> tickets = new ArrayList<>();
 
@@ -22,6 +22,7 @@ public final class TicketDesk implements Flow.Subscriber<Entry> {
     public record Ticket(long number, String owner) {}
 
     /** Creates a desk that consumes the log from the first entry. */
+    @SuppressWarnings("this-escape") // the subscription is the last step, and a subclass adds no state
     public TicketDesk(Member member, Executor executor) {
         this.member = member;
         member.log().publisher(1, executor).subscribe(this);
