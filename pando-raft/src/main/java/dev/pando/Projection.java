@@ -22,8 +22,8 @@ public interface Projection<S extends Projection.State> extends AutoCloseable {
         void apply(Entry entry);
 
         /**
-         * Encodes the whole state as events of at most 64 MiB each. They are written in the background, so the arrays
-         * must not change afterwards. An exception fails only this compaction.
+         * Encodes the whole state as events of at most 64 MiB each, which the projection copies. An exception
+         * fails only this compaction.
          */
         List<byte[]> snapshot();
 

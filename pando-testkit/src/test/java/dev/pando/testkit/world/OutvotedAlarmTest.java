@@ -70,8 +70,20 @@ final class OutvotedAlarmTest extends BuildsScenario {
     }
 
     @Test
-    void haltAndAlarmOutlastARollbackCopiedSnapshotsAndARestartOfAll() {
+    void outvotedMemberKeepsItsOwnStateWhileItsLogGrows() {
         outvoteThird();
+        long snapshotIndex = WitnessedPair.snapshotIndex(third);
+
+        writeUntilSnapshotsAreDue(5);
+
+        assertThat(WitnessedPair.snapshotIndex(first)).isGreaterThan(snapshotIndex);
+        assertThat(WitnessedPair.snapshotIndex(third)).isEqualTo(snapshotIndex);
+    }
+
+    @Test
+    void haltAndAlarmOutlastARollbackSnapshotsThatAFullDiskForcesAndARestartOfAll() {
+        outvoteThird();
+        third.disk().setCapacity(third.disk().used() + (8 << 20));
         writeUntilSnapshotsAreDue(3);
         assertThat(WitnessedPair.snapshotIndex(third)).isPositive();
 

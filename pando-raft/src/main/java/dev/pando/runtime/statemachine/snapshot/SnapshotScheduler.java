@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine.snapshot;
 
+import dev.pando.runtime.env.DiskBudget;
 import dev.pando.CompactionPolicy;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
@@ -74,6 +75,7 @@ public final class SnapshotScheduler {
     private final HaltController halts;
     private final AppliedIndexWaiters applied;
     private final MemberLoops loops;
+    private final DiskBudget diskBudget;
     private final boolean quiesces;
 
     private final SnapshotCopier copier;
@@ -167,6 +169,7 @@ public final class SnapshotScheduler {
         this.halts = halts;
         this.applied = applied;
         this.loops = resources.loops();
+        this.diskBudget = resources.diskBudget();
         this.quiesces = resources.environment().quiesces();
         this.sinceNanos = loop.nanoTime();
     }
@@ -393,11 +396,20 @@ public final class SnapshotScheduler {
     public void copyIfDue() {
         List<Halt> current = halts.all();
         long neededIndex = halts.neededSnapshotIndex();
-        if (!current.isEmpty() && (neededIndex != 0 || (entries > 0 && isDueDespiteHalt(1, age())))) {
+        if (!current.isEmpty() && (neededIndex != 0 || isCompactionByCopyDue(current))) {
             long minIndex = Math.max(
                     coveredIndex() + 1, Math.max(neededIndex, current.get(0).index()));
             node.loop().execute(() -> copier.copySnapshot(minIndex));
         }
+    }
+
+    /** An outvoted member may have the only right state, so it keeps that state for as long as its disk allows. */
+    private boolean isCompactionByCopyDue(List<Halt> current) {
+        if (entries == 0 || !isDueDespiteHalt(1, age())) {
+            return false;
+        }
+        boolean isOutvoted = current.stream().anyMatch(halt -> halt.reason() == Halt.Reason.DIVERGED);
+        return !isOutvoted || diskBudget.needsSpace();
     }
 
     private boolean isDueDespiteHalt(int divisor, Duration age) {
