@@ -113,8 +113,8 @@ public final class HttpOptions {
      * Starts an HTTP server for a member. It runs until the member stops or {@link HttpServer#close} is called.
      *
      * @param listen the address as {@code host:port}, or {@code :port} for loopback; port 0 picks a free port
-     * @throws StartException if the address cannot be bound, or if it is not loopback and neither a token nor
-     *     {@link #tls} is set
+     * @throws StartException if the address cannot be bound, or if it is not loopback and lacks the protection that
+     *     {@link #token} describes
      */
     public HttpServer start(Member member, String listen) {
         Objects.requireNonNull(member, "member");
@@ -128,7 +128,7 @@ public final class HttpOptions {
                 resources -> new MemberApi(
                         resources.contextOf(member, Optional.empty(), settings.maps(), recipes),
                         PlainEndpoints.ofMember(settings)),
-                controlled.accessControl(),
+                controlled,
                 controlled.accessGroup(),
                 member.closed(),
                 listen,
@@ -141,10 +141,10 @@ public final class HttpOptions {
      */
     public HttpServer start(Host host, String listen) {
         Objects.requireNonNull(host, "host");
-        AccessControl access = ControlledServers.find(host, host.closed()).accessControl();
+        AccessControlled controlled = ControlledServers.find(host, host.closed());
         return new HttpServer(
                 resources -> new HostApi(host, resources, settings()),
-                access,
+                controlled,
                 Authorizer.ANY,
                 host.closed(),
                 listen,
@@ -153,8 +153,8 @@ public final class HttpOptions {
 
     /**
      * Requires clients to send this token as {@code Authorization: Bearer TOKEN}. With neither a token nor
-     * {@link #tls}, the server accepts any process on this host and no others. Without TLS the token is sent in
-     * plaintext, so anyone who can observe the network can steal it.
+     * {@link #tls}, the server accepts any process on this host and no others. On any address but loopback, a
+     * token needs TLS, a {@link #publicUrl} with {@code https}, or a member that is {@code insecure()}.
      *
      * @param token an unguessable string of 16 to 1,000 printable ASCII characters, without spaces
      */

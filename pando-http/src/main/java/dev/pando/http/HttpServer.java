@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.access.AccessControlled;
 import dev.pando.Host;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Member;
@@ -109,16 +110,17 @@ public final class HttpServer implements AutoCloseable {
      */
     HttpServer(
             Function<ServerResources, Api> served,
-            AccessControl access,
+            AccessControlled controlled,
             String group,
             CompletableFuture<Void> stopped,
             String listen,
             HttpOptions options) {
         Address wanted = Address.parse(Objects.requireNonNull(listen, "listen"));
         JettyVersion.check();
+        AccessControl access = controlled.accessControl();
         boolean isLoopback = isLoopback(wanted);
         if (!isLoopback && options.tls() == null) {
-            checkPlaintext(listen, wanted, options, access);
+            checkPlaintext(listen, wanted, options, controlled);
         }
         if (Thread.currentThread().isInterrupted()) {
             throw interrupted(new InterruptedException());
@@ -211,17 +213,19 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private static void checkPlaintext(String listen, Address address, HttpOptions options, AccessControl access) {
-        if (options.tokens().isEmpty() && !Authenticator.hasNamedTokens(access)) {
-            throw new StartException("Serving HTTP on the non-loopback address '" + listen
-                    + "' requires a token or TLS. Set --http-token-file or --tls-cert (in Java, HttpOptions.token"
-                    + " or HttpOptions.tls), or listen on loopback only with ':" + address.port() + "'.");
+    private static void checkPlaintext(String listen, Address address, HttpOptions options, AccessControlled controlled) {
+        String serving = "Serving HTTP on the non-loopback address '" + listen + "' ";
+        if (options.tokens().isEmpty() && !Authenticator.hasNamedTokens(controlled.accessControl())) {
+            throw new StartException(serving + "requires a token or TLS. Set --tls-cert (in Java, HttpOptions.tls),"
+                    + " or listen on loopback only with ':" + address.port() + "'.");
         }
-        log.warn(
-                "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the bearer"
-                        + " token and {} the cluster.",
-                listen,
-                options.tokens().hasFullToken() || Authenticator.hasNamedTokens(access) ? "control" : "read");
+        boolean isBehindTls = options.settings().publicUrl().filter(url -> "https".equalsIgnoreCase(url.getScheme())).isPresent();
+        if (!isBehindTls && !controlled.isInsecure()) {
+            throw new StartException(serving + "without TLS would send its tokens in plaintext. Set --tls-cert (in"
+                    + " Java, HttpOptions.tls). If a proxy adds TLS, give its https address in --http-public-url"
+                    + " (HttpOptions.publicUrl). On a trusted network, start the member with --insecure"
+                    + " (RaftOptions.insecure).");
+        }
     }
 
     private ClientConnector connector(Address wanted) {

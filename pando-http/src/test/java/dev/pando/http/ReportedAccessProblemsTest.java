@@ -239,7 +239,7 @@ class ReportedAccessProblemsTest {
                         resources.contextOf(
                                 member, Optional.empty(), teams.http.settings().maps(), ServedRecipes.NONE),
                         List.of()),
-                control,
+                () -> control,
                 Permission.NO_GROUP,
                 member.closed(),
                 ":0",

@@ -258,7 +258,7 @@ class TeamsTest {
                                         teams.http.settings().maps(),
                                         ServedRecipes.NONE),
                                 List.of()),
-                        control,
+                        () -> control,
                         Permission.NO_GROUP,
                         member.closed(),
                         ":0",

@@ -8,4 +8,9 @@ public interface AccessControlled {
     default String accessGroup() {
         return Permission.NO_GROUP;
     }
+
+    /** Returns whether the operator has allowed plaintext on any address. */
+    default boolean isInsecure() {
+        return false;
+    }
 }

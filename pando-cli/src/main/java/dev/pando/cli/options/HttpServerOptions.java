@@ -22,7 +22,7 @@ public final class HttpServerOptions {
             names = "--http",
             paramLabel = "[HOST]:PORT",
             description = "Serve the HTTP API and web console at this address. HOST defaults to loopback; other"
-                    + " addresses require a token or TLS. Uses HTTPS if TLS is configured.")
+                    + " addresses require TLS. Uses HTTPS if TLS is configured.")
     private @Nullable String listen;
 
     @Option(

@@ -1,5 +1,9 @@
 package dev.pando.http.server;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.net.BindException;
+import dev.pando.http.HttpOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -163,6 +167,24 @@ class GuardTest {
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("requires a token or TLS");
         assertThatThrownBy(() -> HttpServer.options().token("short")).hasMessageContaining("16 to 1000");
+    }
+
+    /** No host has this address, so a start that passes the check fails to bind it. */
+    @Test
+    void tokenIsSentInPlaintextBeyondLoopbackOnlyIfTheOperatorHasDeclaredIt(@TempDir Path otherDir) {
+        String listen = "192.0.2.1:0";
+        HttpOptions withToken = HttpServer.options().token("0123456789abcdef");
+
+        for (HttpOptions options : List.of(withToken, withToken.publicUrl("http://proxy.example"))) {
+            assertThatThrownBy(() -> options.start(member, listen))
+                    .isInstanceOf(StartException.class)
+                    .hasMessageContainingAll("in plaintext", "--tls-cert", "--http-public-url", "--insecure");
+        }
+        assertThatThrownBy(() -> withToken.publicUrl("https://proxy.example").start(member, listen))
+                .hasRootCauseInstanceOf(BindException.class);
+        try (Member insecure = Raft.options().dataDir(otherDir).insecure().start("127.0.0.1:0")) {
+            assertThatThrownBy(() -> withToken.start(insecure, listen)).hasRootCauseInstanceOf(BindException.class);
+        }
     }
 
     @Test

@@ -124,6 +124,11 @@ public final class LocalHost implements Host, AccessControlled {
     }
 
     @Override
+    public boolean isInsecure() {
+        return runtime.resources.options.isInsecure();
+    }
+
+    @Override
     public String address() {
         return runtime.address();
     }

@@ -87,9 +87,6 @@ public final class BackupRestorer implements AutoCloseable {
      */
     public BackupRestorer advancing(Advance wanted, RaftOptions options, MachineDirectories directories)
             throws IOException {
-        if (isImport() && !wanted.isRequested()) {
-            return this;
-        }
         advance = wanted;
         if (wanted.isRequested() || hasMachines(options)) {
             requireEmptyDirectory();
@@ -98,11 +95,6 @@ public final class BackupRestorer implements AutoCloseable {
             replay.advanceTo(lastIndex());
         }
         return this;
-    }
-
-    /** Returns whether the backup was made from databases, and not by a cluster. It then has one made-up entry. */
-    private boolean isImport() {
-        return summary.snapshotIndex() == 1 && summary.lastIndex() == 1;
     }
 
     /** At protocol level 1, a backup has no catalog, so only the options show that it has state machines. */

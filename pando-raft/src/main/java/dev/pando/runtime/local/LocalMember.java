@@ -149,6 +149,11 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     }
 
     @Override
+    public boolean isInsecure() {
+        return node.config().options().isInsecure();
+    }
+
+    @Override
     public String accessGroup() {
         return group == null ? Permission.NO_GROUP : group;
     }

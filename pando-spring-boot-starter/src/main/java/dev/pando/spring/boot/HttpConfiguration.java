@@ -105,7 +105,9 @@ class HttpConfiguration {
             return options.start(member, listen);
         } catch (IllegalArgumentException | StartException e) {
             String reason = String.valueOf(e.getMessage())
-                    .replaceFirst("--http-token-file or --tls-cert \\(.*?\\)", "pando.http.token-file or pando.tls");
+                    .replaceFirst("--tls-cert \\(.*?\\)", "pando.tls")
+                    .replaceFirst("--http-public-url \\(.*?\\)", "pando.http.public-url")
+                    .replaceFirst("--insecure \\(.*?\\)", "pando.insecure=true");
             throw new InvalidConfigurationPropertyValueException(LISTEN, listen, reason);
         }
     }

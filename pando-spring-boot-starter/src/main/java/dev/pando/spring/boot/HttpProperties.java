@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * The properties of the HTTP server.
  *
  * @param listen Address at which to serve the application's services, the HTTP API and the web console, as HOST:PORT.
- *     HOST defaults to loopback; other addresses require a token or TLS. Uses HTTPS if pando.tls is set. Needs
+ *     HOST defaults to loopback; other addresses require TLS. Uses HTTPS if pando.tls is set. Needs
  *     dev.pando:pando-http. Default: no HTTP server.
  * @param tokenFile File whose first line is a bearer token with all rights, reloaded when it changes.
  * @param readTokenFile File whose first line is a bearer token that allows only reads, reloaded when it changes.

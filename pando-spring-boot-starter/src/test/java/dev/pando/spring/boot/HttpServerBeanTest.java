@@ -172,6 +172,6 @@ final class HttpServerBeanTest {
         application("pando.http.listen=0.0.0.0:0")
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasMessageContaining("Set pando.http.token-file or pando.tls, or listen on loopback"));
+                        .hasMessageContaining("Set pando.tls, or listen on loopback"));
     }
 }

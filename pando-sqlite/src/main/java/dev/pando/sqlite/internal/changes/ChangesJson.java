@@ -24,7 +24,7 @@ public final class ChangesJson {
         }
         if (changes[0] == DateSettings.FORMAT) {
             DateSettings dates = DateSettings.decode(changes);
-            dates.properties().forEach(writes.addObject().put(DateSettings.REVISION, dates.revision())::put);
+            dates.settings().forEach(writes.addObject().put(DateSettings.REVISION, dates.revision())::put);
             return writes;
         }
         ChangesReader reader = new ChangesReader(changes);

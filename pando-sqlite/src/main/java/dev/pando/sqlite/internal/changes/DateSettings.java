@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.changes;
 
+import java.util.TimeZone;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
@@ -10,15 +11,16 @@ import java.util.TreeMap;
  * The properties with which sqlite-jdbc turns dates into stored values. The encoded form is a change in the log, and
  * also the record that results from it. Immutable.
  *
+ * @param zone the JVM's time zone, in which dates are written as text; empty for the other classes
  * @param revision the application raises it to replace the settings that its cluster has recorded
  */
-public record DateSettings(String dateClass, String precision, String pattern, int revision) {
+public record DateSettings(String dateClass, String precision, String pattern, String zone, int revision) {
     /** The first byte, which follows those of {@link Changes}. From protocol level 7 on. */
     public static final byte FORMAT = 6;
 
     /** The defaults of sqlite-jdbc. */
     public static final DateSettings DEFAULT =
-            new DateSettings("INTEGER", "MILLISECONDS", "yyyy-MM-dd HH:mm:ss.SSS", 0);
+            new DateSettings("INTEGER", "MILLISECONDS", "yyyy-MM-dd HH:mm:ss.SSS", "", 0);
 
     public static final String CLASS = "date_class";
     public static final String PRECISION = "date_precision";
@@ -30,13 +32,30 @@ public record DateSettings(String dateClass, String precision, String pattern, i
         return new TreeMap<>(Map.of(CLASS, dateClass, PRECISION, precision, PATTERN, pattern));
     }
 
+    /** Returns the properties, and the JVM's flag for the time zone if that matters. */
+    public Map<String, String> settings() {
+        Map<String, String> settings = properties();
+        if (!zone.isEmpty()) {
+            settings.put("-Duser.timezone", zone);
+        }
+        return settings;
+    }
+
     /** Compares everything except the revision. */
     public boolean convertsLike(DateSettings other) {
-        return dateClass.equals(other.dateClass) && precision.equals(other.precision) && pattern.equals(other.pattern);
+        return dateClass.equals(other.dateClass)
+                && precision.equals(other.precision)
+                && pattern.equals(other.pattern)
+                && hasZoneOf(other);
+    }
+
+    /** A zone may have several names, such as UTC and Etc/UTC. */
+    private boolean hasZoneOf(DateSettings other) {
+        return zone.equals(other.zone) || TimeZone.getTimeZone(zone).hasSameRules(TimeZone.getTimeZone(other.zone));
     }
 
     public byte[] encode() {
-        byte[] lines = String.join("\n", dateClass, precision, pattern).getBytes(UTF_8);
+        byte[] lines = String.join("\n", dateClass, precision, zone, pattern).getBytes(UTF_8);
         return ByteBuffer.allocate(1 + Integer.BYTES + lines.length)
                 .put(FORMAT)
                 .putInt(revision)
@@ -47,7 +66,7 @@ public record DateSettings(String dateClass, String precision, String pattern, i
     public static DateSettings decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded).position(1);
         int revision = in.getInt();
-        String[] lines = UTF_8.decode(in).toString().split("\n", 3);
-        return new DateSettings(lines[0], lines[1], lines[2], revision);
+        String[] lines = UTF_8.decode(in).toString().split("\n", 4);
+        return new DateSettings(lines[0], lines[1], lines[3], lines[2], revision);
     }
 }

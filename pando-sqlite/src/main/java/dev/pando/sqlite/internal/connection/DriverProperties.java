@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.connection;
 
+import java.util.TimeZone;
 import dev.pando.sqlite.internal.changes.DateSettings;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.sql.PragmaRules;
@@ -86,12 +87,14 @@ public final class DriverProperties {
     }
 
     private static DateSettings datesOf(Map<String, String> properties, DateSettings base) {
+        String dateClass = properties.getOrDefault(DateSettings.CLASS, base.dateClass()).toUpperCase(Locale.ROOT);
         return new DateSettings(
-                properties.getOrDefault(DateSettings.CLASS, base.dateClass()).toUpperCase(Locale.ROOT),
+                dateClass,
                 properties
                         .getOrDefault(DateSettings.PRECISION, base.precision())
                         .toUpperCase(Locale.ROOT),
                 properties.getOrDefault(DateSettings.PATTERN, base.pattern()),
+                dateClass.equals("TEXT") ? TimeZone.getDefault().getID() : "",
                 Integer.parseInt(properties.getOrDefault(DateSettings.REVISION, Integer.toString(base.revision()))));
     }
 

@@ -74,14 +74,15 @@ public final class RecordedDates {
             return finding + "A higher " + DateSettings.REVISION + " takes effect once the leader has it. Stop all"
                     + " members, and start them with the new properties.";
         }
-        return finding + "Use the cluster's properties. To change them instead, stop all members, start them with the"
+        return finding + "Use the cluster's settings. To change them instead, stop all members, start them with the"
                 + " new ones and " + DateSettings.REVISION + "=" + (current.revision() + 1)
                 + ", and convert the stored dates.";
     }
 
     private static String differences(DateSettings shown, DateSettings other) {
-        return shown.properties().entrySet().stream()
-                .filter(property -> !other.properties().entrySet().contains(property))
+        boolean isZoneRelevant = shown.dateClass().equals(other.dateClass());
+        return (isZoneRelevant ? shown.settings() : shown.properties()).entrySet().stream()
+                .filter(property -> !other.settings().entrySet().contains(property))
                 .map(property -> property.getKey() + "=" + property.getValue())
                 .collect(Collectors.joining("&"));
     }

@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.transactional;
 
+import java.util.TimeZone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,6 +70,30 @@ final class RecordedDatesTest {
     }
 
     @Test
+    void textDatesNeedTheSameTimeZoneUnderAnyOfItsNames() throws Exception {
+        TimeZone original = TimeZone.getDefault();
+        try {
+            TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+            lead(open("text", with("date_class=TEXT"))).close();
+            lead(open("numbers", with(""))).close();
+
+            assertThat(objectionIn("Etc/UTC", "text", "date_class=TEXT")).isNull();
+            assertThat(objectionIn("Asia/Tokyo", "numbers", "")).isNull();
+            assertThat(objectionIn("Asia/Tokyo", "text", "date_class=TEXT"))
+                    .contains("with -Duser.timezone=UTC, but this process has -Duser.timezone=Asia/Tokyo.");
+        } finally {
+            TimeZone.setDefault(original);
+        }
+    }
+
+    private String objectionIn(String zone, String member, String parameters) throws IOException {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        try (MigratingStore reopened = open(member, with(parameters))) {
+            return reopened.store.objection();
+        }
+    }
+
+    @Test
     void level6HasNoRecord() throws Exception {
         try (MigratingStore leader = open("a", with("date_class=TEXT")).migrate()) {
             assertThat(leader.store.upkeep(Integer.MAX_VALUE, 6)).isEmpty();
@@ -77,11 +102,12 @@ final class RecordedDatesTest {
 
     @Test
     void formatIsStable() {
-        byte[] encoded = HexFormat.of().parseHex("0600000002544558540a5345434f4e44530a79797979");
+        byte[] encoded = HexFormat.of().parseHex("0600000002544558540a5345434f4e44530a5554430a79797979");
 
-        assertThat(new DateSettings("TEXT", "SECONDS", "yyyy", 2).encode()).isEqualTo(encoded);
+        assertThat(new DateSettings("TEXT", "SECONDS", "yyyy", "UTC", 2).encode()).isEqualTo(encoded);
         assertThat(ChangesJson.describe(encoded))
-                .hasToString("[{\"date_revision\":2,\"date_class\":\"TEXT\",\"date_precision\":\"SECONDS\","
+                .hasToString("[{\"date_revision\":2,\"-Duser.timezone\":\"UTC\",\"date_class\":\"TEXT\","
+ + "\"date_precision\":\"SECONDS\","
                         + "\"date_string_format\":\"yyyy\"}]");
     }
 }
