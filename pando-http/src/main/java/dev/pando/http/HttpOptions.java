@@ -5,7 +5,6 @@ import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.StartException;
-import dev.pando.access.AccessControl;
 import dev.pando.access.AccessControlled;
 import dev.pando.access.ControlledServers;
 import dev.pando.http.access.Access;

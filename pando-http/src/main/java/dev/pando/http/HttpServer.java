@@ -1,11 +1,11 @@
 package dev.pando.http;
 
-import dev.pando.access.AccessControlled;
 import dev.pando.Host;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Member;
 import dev.pando.StartException;
 import dev.pando.access.AccessControl;
+import dev.pando.access.AccessControlled;
 import dev.pando.http.access.Authenticator;
 import dev.pando.http.access.InvalidTokenTracker;
 import dev.pando.http.access.TokenFiles;
@@ -213,13 +213,17 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private static void checkPlaintext(String listen, Address address, HttpOptions options, AccessControlled controlled) {
+    private static void checkPlaintext(
+            String listen, Address address, HttpOptions options, AccessControlled controlled) {
         String serving = "Serving HTTP on the non-loopback address '" + listen + "' ";
         if (options.tokens().isEmpty() && !Authenticator.hasNamedTokens(controlled.accessControl())) {
             throw new StartException(serving + "requires a token or TLS. Set --tls-cert (in Java, HttpOptions.tls),"
                     + " or listen on loopback only with ':" + address.port() + "'.");
         }
-        boolean isBehindTls = options.settings().publicUrl().filter(url -> "https".equalsIgnoreCase(url.getScheme())).isPresent();
+        boolean isBehindTls = options.settings()
+                .publicUrl()
+                .filter(url -> "https".equalsIgnoreCase(url.getScheme()))
+                .isPresent();
         if (!isBehindTls && !controlled.isInsecure()) {
             throw new StartException(serving + "without TLS would send its tokens in plaintext. Set --tls-cert (in"
                     + " Java, HttpOptions.tls). If a proxy adds TLS, give its https address in --http-public-url"

@@ -98,13 +98,14 @@ final class WrongStartTest {
     }
 
     @Test
-    void aTrialOfAnEarlierStateOfTheFileIsRefused() throws SQLException {
+    void aTrialOfAnEarlierStateOfTheFileIsRefused() throws IOException, SQLException {
         Path old = file("old.db", "early");
         runAndStop("trial", "import=" + old, READ);
         file("old.db", "late");
 
         assertThatThrownBy(() -> run(url("trial", "import=" + old))).hasMessageContaining("other data");
 
+        Files.delete(dir.resolve("old.db.pando-used"));
         assertThat(run(url("data", "import=" + old), READ)).isEqualTo("early late");
     }
 
@@ -148,6 +149,44 @@ final class WrongStartTest {
 
         Files.delete(record);
         assertThat(run(url("unmounted", "import=" + old), READ)).isEqualTo("unspent");
+    }
+
+    @Test
+    void aUsedFileIsNotImportedAgainAfterItHasChanged() throws SQLException {
+        Path old = file("old.db", "unspent");
+        runAndStop("data", "import=" + old, "UPDATE notes SET text = 'spent'");
+        run("jdbc:sqlite:" + old, "ANALYZE");
+
+        assertThatThrownBy(() -> run(url("unmounted", "import=" + old))).hasMessageContaining("old.db.pando-used");
+    }
+
+    @Test
+    void anUnfinishedWriteInTheFileIsNamed() throws IOException, SQLException {
+        Path old = file("old.db", "a");
+        Path killed = dir.resolve("killed.db");
+        try (Connection writer = DriverManager.getConnection("jdbc:sqlite:" + old)) {
+            rows(writer, "PRAGMA cache_size = 1", "BEGIN", "INSERT INTO notes VALUES (zeroblob(1000000))");
+            Files.copy(old, killed);
+            Files.copy(dir.resolve("old.db-journal"), dir.resolve("killed.db-journal"));
+        }
+
+        assertThatThrownBy(() -> run(url("data", "import=" + killed))).hasMessageContaining("killed.db-journal");
+
+        run("jdbc:sqlite:" + killed, READ);
+        assertThat(run(url("data", "import=" + killed), READ)).isEqualTo("a");
+    }
+
+    @Test
+    void aTrialDirectoryDoesNotServeBesideTheClusterThatItIsToJoin() throws SQLException {
+        String listen = "listen=" + ports.address();
+        runAndStop("portless", "", "CREATE TABLE notes (text)");
+        runAndStop("listening", listen + "&found=true", "CREATE TABLE notes (text)");
+        Member real = PandoDriver.start(url("real", "found=true&listen=127.0.0.1:0"), Raft.options());
+        String join = listen + "&join=" + real.self().address();
+
+        for (String trial : List.of("portless", "listening")) {
+            assertThatThrownBy(() -> run(url(trial, join))).hasMessageContaining("join with an empty directory");
+        }
     }
 
     @Test

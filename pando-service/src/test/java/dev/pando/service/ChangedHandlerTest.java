@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.Host;
 import dev.pando.MachineHaltedException;
 import dev.pando.Member;
+import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.testsupport.ChildJvm;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -89,6 +91,21 @@ final class ChangedHandlerTest {
         deployment.run(dir, OLD_FEE, account -> account.submit(new Pay(100)));
 
         deployment.run(dir, NEW_FEE, ChangedHandlerTest::assertOldBalance);
+    }
+
+    @Test
+    void paymentKeepsItsFeeWhenTheNewReleaseRestoresABackup() throws IOException {
+        Path backup = dir.resolve("backup");
+        try (Member member = options(OLD_FEE).dataDir(dir.resolve("old")).start("127.0.0.1:0");
+                PandoClient client = PandoClient.connect(member.self().address())) {
+            SERVICE.of(member).submit(new Pay(100));
+            client.backup(backup);
+            assertThat(member.log().firstIndex()).isOne();
+        }
+
+        try (Member restored = options(NEW_FEE).dataDir(dir.resolve("new")).restore("127.0.0.1:0", backup)) {
+            assertOldBalance(SERVICE.of(restored));
+        }
     }
 
     @ParameterizedTest

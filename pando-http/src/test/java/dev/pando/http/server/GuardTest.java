@@ -1,9 +1,5 @@
 package dev.pando.http.server;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.net.BindException;
-import dev.pando.http.HttpOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,16 +7,19 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.StartException;
 import dev.pando.http.Client;
+import dev.pando.http.HttpOptions;
 import dev.pando.http.HttpServer;
 import dev.pando.http.access.InvalidTokenTracker;
 import dev.pando.http.connection.ClientEndPoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Access control by token, origin and host name. */
 @Tag("real-clock")

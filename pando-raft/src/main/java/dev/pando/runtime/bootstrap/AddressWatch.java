@@ -36,10 +36,13 @@ record AddressWatch(String address, Path directory, CompletableFuture<Void> uncl
 
     private StartException refusal(Hello hello) {
         String member = hello.address().isEmpty() ? "one of its members" : hello.address();
-        return new StartException("No cluster was created, because the running cluster " + hello.cluster()
-                + " expects a member at " + address + ", and " + directory + " holds none. Check that the right disk"
-                + " is mounted. If the data is lost, join that cluster through " + member + ". To create another"
-                + " cluster, choose another address, or stop the members of the running one first.");
+        return new StartException(
+                "No cluster was created, because the running cluster " + hello.cluster()
+                        + " expects a member at " + address + ", and " + directory
+                        + " holds none. Check that the right disk"
+                        + " is mounted. If the data is lost, join that cluster through " + member
+                        + ", and remove the lost"
+                        + " member; `pando replace` or RaftOptions.replaces does both. To create another cluster, choose another address, or stop the members of the running one first.");
     }
 
     @Override

@@ -117,8 +117,8 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         if (isFromCluster) {
             return new Verdict.Refusal(
                     Verdict.Code.CLOSED,
-                    "The member has no data, and waits for a leader. If most voters have lost their data, run"
-                            + " pando recover on a survivor's.");
+                    "The member has no data, and waits for a leader. Check that its disk is mounted. If most voters"
+                            + " have lost their data, run pando recover on a survivor.");
         }
         boolean isProbe = !hello.isOfMember()
                 && hello.incarnation() != 0

@@ -28,7 +28,7 @@ public record InitialFile(Path path, @Nullable Content content, boolean isUsed) 
 
     public static InitialFile of(InitialData data) {
         Content content = data.content();
-        return new InitialFile(data.file(), content, content != null && UsedFiles.isUsed(data.file(), content));
+        return new InitialFile(data.file(), content, content != null && UsedFiles.isUsed(data.file()));
     }
 
     /** @throws InvalidDataException if the data directory holds a cluster that did not start from this file */

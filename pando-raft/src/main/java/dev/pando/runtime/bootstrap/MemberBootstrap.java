@@ -54,6 +54,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -527,23 +528,30 @@ public final class MemberBootstrap {
                 }));
     }
 
-    /** Returns a task that runs {@code begin} once a member that has moved, or was recovered, has proved to be no copy. */
+    /** Returns a task that runs {@code begin} once the member has proved to be neither a copy nor a leftover. */
     private Runnable afterChecks(RaftNode node, NodeResources resources, Identity identity, Runnable begin) {
         String former = IdentityResolver.formerAddress(identity, resources.store());
         // The peers of a recovered cluster may still belong to its predecessor. A fleet decides between rivals.
         boolean checksHints = resources.descent().isEmpty() && environment.groupName() == null;
         List<String> hints = checksHints ? resources.hints() : List.of();
-        Runnable unlessDuplicate = former == null
-                ? begin
-                : () -> new DuplicateMemberCheck(
-                                node.loop(),
-                                environment.transport(),
-                                identity,
-                                former,
-                                hints,
-                                resources.incarnation(),
-                                config.electionTimeoutNanos())
-                        .start(begin, node::fail, evidence -> Quarantines.stopDuplicate(node, resources, evidence));
+        DuplicateMemberCheck check = new DuplicateMemberCheck(
+                node.loop(),
+                environment.transport(),
+                identity,
+                Objects.requireNonNullElse(former, identity.advertised()),
+                hints,
+                resources.incarnation(),
+                config.electionTimeoutNanos());
+        Runnable unlessDuplicate;
+        if (former != null) {
+            unlessDuplicate = () ->
+                    check.start(begin, node::fail, evidence -> Quarantines.stopDuplicate(node, resources, evidence));
+        } else if (node.configuration().voters().size() == 1
+                && node.configuration().isVoter(identity.member())) {
+            unlessDuplicate = () -> check.probeHints(begin, node::fail);
+        } else {
+            unlessDuplicate = begin;
+        }
         if (environment.groupName() != null || identity.ancestry().unchecked() == 0) {
             return unlessDuplicate;
         }

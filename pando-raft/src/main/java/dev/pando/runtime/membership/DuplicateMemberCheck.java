@@ -91,9 +91,10 @@ public final class DuplicateMemberCheck {
     }
 
     /**
-     * Probes all hint addresses in parallel. Finding another cluster means that the data directory is the wrong one.
+     * Probes only the hint addresses, in parallel. Finding another cluster means that the data directory is the wrong
+     * one. A member that has not moved needs this if it is its cluster's only voter, because it would serve alone.
      */
-    private void probeHints(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
+    public void probeHints(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
         pendingHints = hints.size();
         if (pendingHints == 0) {
             onSuccess.run();
@@ -113,8 +114,9 @@ public final class DuplicateMemberCheck {
     }
 
     private InvalidDataException wrongCluster(String hint, String detail) {
-        return FailureCause.unusableData("The data directory belongs to member " + self.member() + " of cluster "
-                + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
-                + " To enter that cluster, join with an empty directory.");
+        return FailureCause.unusableData(
+                "The data directory belongs to member " + self.member() + " of cluster "
+                        + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
+                        + " To enter that cluster, join with an empty directory. To keep this data, remove that address from the options.");
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.divergence.DivergenceAlarm;
@@ -8,7 +9,7 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +40,8 @@ public final class ClosingSnapshot {
     private final LeaderRequests leader;
     private final DivergenceAlarm alarm;
 
-    /** Whether the results since the member's restart still wait for another voter's confirmation. */
-    private final BooleanSupplier isUnconfirmed;
+    /** Whether the results since a member's restart still wait for another voter's confirmation. */
+    private final Predicate<MemberId> isUnconfirmed;
 
     /** Null until the member closes. */
     private @Nullable CompletableFuture<Void> finished;
@@ -53,7 +54,7 @@ public final class ClosingSnapshot {
             MembershipLifecycle lifecycle,
             LeaderRequests leader,
             DivergenceAlarm alarm,
-            BooleanSupplier isUnconfirmed) {
+            Predicate<MemberId> isUnconfirmed) {
         this.node = node;
         this.machines = machines;
         this.lifecycle = lifecycle;
@@ -69,21 +70,33 @@ public final class ClosingSnapshot {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         finished = done;
+        startNanos = node.loop().nanoTime();
         StateMachineRunner runner = machines;
         if (runner == null || node.isStopped() || runner.stuck().problem() != null) {
             done.complete(null);
-        } else if (runner.snapshots().isNeededAtClose()) {
-            boolean wasLeader = node.isLeader();
-            lifecycle.transferLeadership(() -> catchUp(runner, wasLeader, done));
+        } else if (runner.snapshots().runsApplicationInReplay()) {
+            awaitConfirmation(runner, done);
         } else {
-            startNanos = node.loop().nanoTime();
-            await(runner.snapshots().takeLast(), TIMEOUT_NANOS, () -> done.complete(null));
+            await(runner.snapshots().takeBeforeReplay(), TIMEOUT_NANOS, () -> done.complete(null));
         }
         return done;
     }
 
+    /** Precedes the transfer of leadership, because members that all close would lose their quorum during it. */
+    private void awaitConfirmation(StateMachineRunner runner, CompletableFuture<Void> done) {
+        long waitedNanos = elapsedNanos();
+        if (!node.isStopped() && waitedNanos < CATCH_UP_NANOS && awaitsConfirmation(runner)) {
+            node.loop().schedule(POLL_NANOS, () -> awaitConfirmation(runner, done));
+            return;
+        }
+        boolean wasLeader = node.isLeader();
+        lifecycle.transferLeadership(() -> {
+            startNanos = node.loop().nanoTime() - waitedNanos; // the transfer has its own timeout
+            catchUp(runner, wasLeader, done);
+        });
+    }
+
     private void catchUp(StateMachineRunner runner, boolean knowsCommitIndex, CompletableFuture<Void> done) {
-        startNanos = node.loop().nanoTime();
         CompletableFuture<Long> readIndex = new CompletableFuture<>();
         if (knowsCommitIndex || !node.core().canCommit()) {
             readIndex.complete(0L);
@@ -102,7 +115,8 @@ public final class ClosingSnapshot {
     }
 
     private void awaitApplied(StateMachineRunner runner, long index, CompletableFuture<Void> done) {
-        boolean isCaughtUp = runner.appliedIndex() >= index && !awaitsConfirmation(runner);
+        boolean isCaughtUp =
+                runner.appliedIndex() >= index && !(isUnconfirmed.test(node.self()) && awaitsConfirmation(runner));
         if (isCaughtUp || node.isStopped() || elapsedNanos() >= CATCH_UP_NANOS) {
             snapshot(runner, done);
         } else {
@@ -110,14 +124,22 @@ public final class ClosingSnapshot {
         }
     }
 
+    /** Another voter's replay counts too, because that voter may be closing, and then needs this member's results. */
     private boolean awaitsConfirmation(StateMachineRunner runner) {
         boolean isPossible = node.core().canCommit() && !alarm.isRaised();
-        return isPossible && isUnconfirmed.getAsBoolean() && runner.snapshots().hasCommandsToReplay();
+        boolean isNeeded = isUnconfirmed.test(node.self())
+                || node.configuration().voters().stream().anyMatch(voter -> isUnconfirmed.test(voter.id()));
+        return isPossible && isNeeded && runner.snapshots().hasCommandsToReplay();
     }
 
     /** A state that may be wrong gets no snapshot, so that a replay with the right release can still correct it. */
     private void snapshot(StateMachineRunner runner, CompletableFuture<Void> done) {
-        if (node.isStopped() || isUnconfirmed.getAsBoolean() || alarm.isDisputed()) {
+        if (node.isStopped() || isUnconfirmed.test(node.self()) || alarm.isDisputed()) {
+            if (!node.isStopped() && runner.snapshots().hasCommandsToReplay()) {
+                node.log()
+                        .warn("This member stops without a snapshot, because no other voter has confirmed its"
+                                + " results. Its next start replays the log, so start it with the same release.");
+            }
             done.complete(null);
             return;
         }

@@ -269,7 +269,8 @@ public final class NodeComponents {
                         node, resources, peers, monitor, machines, alarm, otherVoters, this::hasCaughtUpOnce);
         readiness =
                 new ReadinessCheck(node, lifecycle, health, writer, peers, poller, otherVoters, machines, divergence);
-        closingSnapshot = new ClosingSnapshot(node, machines, lifecycle, requests, alarm, this::isReplaying);
+        closingSnapshot = new ClosingSnapshot(
+                node, machines, lifecycle, requests, alarm, member -> isReplaying(member, node.self()));
         stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
         alarmRequests = new AlarmRequests(
                 node, peers, poller, health, requests, alarm, conflictAlarm, machines, () -> pushReport(node));
@@ -284,7 +285,9 @@ public final class NodeComponents {
         statusPublisher = new StatusPublisher(node, this, loops.notifier, resources.access());
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
-        exports = new ExportServer(node, resources, repairCoordinator, dispatcher, compactor.backups());
+        BackupSnapshot backupSnapshot = new BackupSnapshot(node, machines, () -> isReplaying() || alarm.isDisputed());
+        exports = new ExportServer(
+                node, resources, repairCoordinator, dispatcher, compactor.backups(), backupSnapshot::take);
         packetRouter = new PacketRouter(node, resources, this);
         stateChanges = new StateChangeNotifier(node, this, resources.environment());
     }

@@ -148,7 +148,8 @@ final class PeerConnection implements ConnectionHandler {
 
     private static @Nullable String unavailabilityOf(CloseReason reason) {
         if (reason.refusal() == Verdict.Code.OTHER_MEMBER) { // such as a wiped peer that has begun to join
-            return reason.detail() + " If most voters have lost their data, run pando recover on a survivor's.";
+            return reason.detail() + " Check that its disk is mounted. If most voters have lost their data, run"
+                    + " pando recover on a survivor.";
         }
         return reason.refusal() == Verdict.Code.CLOSED ? reason.detail() : null;
     }

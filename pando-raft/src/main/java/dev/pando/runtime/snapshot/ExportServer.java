@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,10 @@ public final class ExportServer {
     private final CorruptionListener corruption;
     private final EntryDispatcher dispatcher;
     private final BackupRetention retention;
+
+    /** Brings the snapshot up to date for a backup, and then runs a task. */
+    private final Consumer<Runnable> beforeBackup;
+
     private final Map<Connection, Export> exports = new LinkedHashMap<>();
 
     public ExportServer(
@@ -48,13 +53,15 @@ public final class ExportServer {
             NodeResources resources,
             CorruptionListener corruption,
             EntryDispatcher dispatcher,
-            BackupRetention retention) {
+            BackupRetention retention,
+            Consumer<Runnable> beforeBackup) {
         this.node = node;
         this.readerLoop = resources.loops().reader;
         this.snapshots = FileSnapshotStore.of(resources.store());
         this.corruption = corruption;
         this.dispatcher = dispatcher;
         this.retention = retention;
+        this.beforeBackup = beforeBackup;
     }
 
     /** Handles a client's packet. Returns whether it belonged to an export. */
@@ -164,6 +171,17 @@ public final class ExportServer {
         }
 
         void open(Packet.ExportOpen request) {
+            if (request.forBackup()) {
+                beforeBackup.accept(() -> openCurrent(request));
+            } else {
+                openCurrent(request);
+            }
+        }
+
+        private void openCurrent(Packet.ExportOpen request) {
+            if (exports.get(connection) != this) {
+                return; // the client has left
+            }
             if (snapshots.isDamaged()) {
                 respond(Rejections.response(request.requestId(), Refusal.Code.CLOSED, "Its snapshot is corrupt."));
                 return;

@@ -526,7 +526,7 @@ public final class StateMachineRunner
     /** Takes the last snapshot of a closing member. No command follows it, because that would have to be replayed. */
     public CompletableFuture<Void> stopApplyingAndSnapshot() {
         loop.execute(this::closeFeed);
-        return snapshots.takeLast();
+        return snapshots.takeBeforeReplay();
     }
 
     /** Fails all pending reads and commands because the member is stopping. Called by any thread. */

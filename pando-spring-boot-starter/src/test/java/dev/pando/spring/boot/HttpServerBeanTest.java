@@ -170,8 +170,7 @@ final class HttpServerBeanTest {
     @Test
     void unprotectedAddressIsRejectedWithThePropertiesToSet() {
         application("pando.http.listen=0.0.0.0:0")
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .hasMessageContaining("Set pando.tls, or listen on loopback"));
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("Set pando.tls, or listen on loopback"));
     }
 }

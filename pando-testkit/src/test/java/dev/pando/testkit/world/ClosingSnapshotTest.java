@@ -7,6 +7,8 @@ import dev.pando.CompactionPolicy;
 import dev.pando.Readiness;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import dev.pando.runtime.local.LocalMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,24 @@ final class ClosingSnapshotTest extends ReleasesScenario {
 
         assertServe(all, 220);
         assertThat(pay(all.get(0))).isEqualTo(345);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000, 2_000, 2_050, 4_000, 8_000})
+    void membersThatStopTogetherJustAfterACrashAllTakeASnapshot(int delayMs) {
+        List<SimulatedMachine> all = start(3);
+        pay(all.get(0));
+        all.forEach(SimulatedMachine::kill);
+        all.subList(0, 2).forEach(machine -> machine.start(Intent.RESUME, List.of()));
+        cluster.runFor(delayMs);
+        all.get(2).start(Intent.RESUME, List.of());
+        all.forEach(this::read);
+
+        List<LocalMember> members = all.stream().map(SimulatedCluster::member).toList();
+        members.forEach(member -> member.closeAsync(/* isEphemeral= */ false));
+        members.forEach(member -> cluster.await(member.closed()));
+
+        assertThat(all).allMatch(machine -> snapshotCount(machine) == 1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.ClosedException;
 import dev.pando.CommandRejectedException;
+import dev.pando.EntryTooLargeException;
 import dev.pando.HandlerFailedException;
 import dev.pando.NotDoneException;
 import dev.pando.OverloadedException;
@@ -170,6 +171,9 @@ final class Errors {
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof HandlerFailedException) {
             return new SQLNonTransientException(message, "58000", cause);
+        }
+        if (cause instanceof EntryTooLargeException) {
+            return new SQLNonTransientException(message + " The driver's option is max-entry-size.", "54000", cause);
         }
         if (cause instanceof CommandRejectedException) {
             return notAllowed(message, cause);

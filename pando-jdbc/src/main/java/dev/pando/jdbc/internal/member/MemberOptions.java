@@ -177,7 +177,7 @@ final class MemberOptions {
         Member member;
         if (holdsMember(directory)) {
             InitialFile.of(data).checkStored(options.disk(), directory);
-            log.warn("The file {} is not read, because {} has data. Remove the option.", data.file(), directory);
+            log.warn("The file {} is not used, because {} has data. Remove the option.", data.file(), directory);
             member = startWithoutFile(options);
         } else if (listen != null && !bootstraps()) {
             throw new IllegalArgumentException(

@@ -38,6 +38,15 @@ public final class PlainFiles {
         readOnly.setReadOnly(true);
         try (SQLiteConnection original = open(source, readOnly.toProperties())) {
             copy(original, directory.resolve(DatabaseFiles.DATA));
+        } catch (SQLException e) {
+            Path journal = Path.of(source + "-journal");
+            if (e.getErrorCode() == Codes.SQLITE_READONLY && Files.exists(journal)) {
+                throw new SQLException(
+                        journal + " holds an unfinished write, which the import must not undo. Run"
+                                + " any query on the file with sqlite3 or the old application, and retry.",
+                        e);
+            }
+            throw e;
         }
     }
 

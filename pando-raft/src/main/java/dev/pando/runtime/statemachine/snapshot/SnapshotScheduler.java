@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine.snapshot;
 
-import dev.pando.runtime.env.DiskBudget;
 import dev.pando.CompactionPolicy;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
@@ -14,6 +13,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.metrics.OngoingFailures;
@@ -121,7 +121,7 @@ public final class SnapshotScheduler {
 
     private long retryAtNanos;
 
-    /** Whether the member closes with a snapshot that is not due, so that its listeners still expect the entries. */
+    /** Whether the awaited snapshot is not due, so that the member's listeners still expect the entries. */
     private boolean keepsLog;
 
     /** Whether the last call of the policy has thrown. */
@@ -302,8 +302,8 @@ public final class SnapshotScheduler {
                         machine.takesCheckpointsAt(machines.configuration().level()));
     }
 
-    /** Returns whether any command would make a closing member take a snapshot. Called by any thread. */
-    public boolean isNeededAtClose() {
+    /** Returns whether a snapshot can spare a replay through the application's code. Called by any thread. */
+    public boolean runsApplicationInReplay() {
         boolean isPossible = halts.isEmpty() && !policy.equals(CompactionPolicy.never());
         return isPossible && machines.all().stream().anyMatch(HostedMachine::isRecorded);
     }
@@ -315,12 +315,12 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * Takes a snapshot for a closing member, if the next start's replay would run the application's code, or cost more
+     * Takes a snapshot for a closing member or a backup, if the replay would run the application's code, or cost more
      * than a checkpoint. Called by any thread.
      */
-    public CompletableFuture<Void> takeLast() {
+    public CompletableFuture<Void> takeBeforeReplay() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if ((!takesCheckpoints() && !isNeededAtClose()) || policy.equals(CompactionPolicy.never())) {
+        if ((!takesCheckpoints() && !runsApplicationInReplay()) || policy.equals(CompactionPolicy.never())) {
             done.complete(null);
             return done;
         }
@@ -362,6 +362,7 @@ public final class SnapshotScheduler {
             }
         }
         served.clear();
+        keepsLog &= !awaiting.isEmpty();
     }
 
     /** Requests a snapshot regardless of the policy. The next {@link #takeIfDue} that can take one does. */

@@ -1,10 +1,10 @@
 package dev.pando.sqlite.internal.changes;
 
-import java.util.TimeZone;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.TreeMap;
 
 /**

@@ -1,6 +1,5 @@
 package dev.pando.sqlite.internal.connection;
 
-import java.util.TimeZone;
 import dev.pando.sqlite.internal.changes.DateSettings;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.sql.PragmaRules;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TimeZone;
 import org.sqlite.SQLiteOpenMode;
 import org.sqlite.date.FastDateFormat;
 
@@ -87,7 +87,8 @@ public final class DriverProperties {
     }
 
     private static DateSettings datesOf(Map<String, String> properties, DateSettings base) {
-        String dateClass = properties.getOrDefault(DateSettings.CLASS, base.dateClass()).toUpperCase(Locale.ROOT);
+        String dateClass =
+                properties.getOrDefault(DateSettings.CLASS, base.dateClass()).toUpperCase(Locale.ROOT);
         return new DateSettings(
                 dateClass,
                 properties

@@ -81,9 +81,10 @@ public final class RecordedDates {
 
     private static String differences(DateSettings shown, DateSettings other) {
         boolean isZoneRelevant = shown.dateClass().equals(other.dateClass());
-        return (isZoneRelevant ? shown.settings() : shown.properties()).entrySet().stream()
-                .filter(property -> !other.settings().entrySet().contains(property))
-                .map(property -> property.getKey() + "=" + property.getValue())
-                .collect(Collectors.joining("&"));
+        return (isZoneRelevant ? shown.settings() : shown.properties())
+                .entrySet().stream()
+                        .filter(property -> !other.settings().entrySet().contains(property))
+                        .map(property -> property.getKey() + "=" + property.getValue())
+                        .collect(Collectors.joining("&"));
     }
 }

@@ -1,6 +1,5 @@
 package dev.pando.sqlite.internal.transactional;
 
-import java.util.TimeZone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import dev.pando.sqlite.internal.changes.DateSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.TimeZone;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,10 +104,11 @@ final class RecordedDatesTest {
     void formatIsStable() {
         byte[] encoded = HexFormat.of().parseHex("0600000002544558540a5345434f4e44530a5554430a79797979");
 
-        assertThat(new DateSettings("TEXT", "SECONDS", "yyyy", "UTC", 2).encode()).isEqualTo(encoded);
+        assertThat(new DateSettings("TEXT", "SECONDS", "yyyy", "UTC", 2).encode())
+                .isEqualTo(encoded);
         assertThat(ChangesJson.describe(encoded))
                 .hasToString("[{\"date_revision\":2,\"-Duser.timezone\":\"UTC\",\"date_class\":\"TEXT\","
- + "\"date_precision\":\"SECONDS\","
+                        + "\"date_precision\":\"SECONDS\","
                         + "\"date_string_format\":\"yyyy\"}]");
     }
 }
