@@ -436,6 +436,9 @@ public final class DivergenceDetector {
         if (runs != null && !machine.isContradicted()) { // a difference from a running member raises the alarm instead
             replaceIfChanged(machine.own(), runs);
         }
+        if (runs != null && (hasSupport || input.isOverdue() || !input.isStarting())) {
+            runs.markChecked();
+        }
         return hasSupport;
     }
 

@@ -87,6 +87,11 @@ final class EarlierRuns {
         return null;
     }
 
+    /** Makes this member's record prevail over the others' at its next start. */
+    void markChecked() {
+        recorder.markChecked();
+    }
+
     /** Takes back the results that a {@link #contradiction} has shown to be wrong. */
     void revert() {
         recorder.revert();

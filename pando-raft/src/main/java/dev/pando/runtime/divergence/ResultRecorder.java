@@ -41,6 +41,9 @@ public final class ResultRecorder {
     /** The last command that the file covers. An instance writes nothing before it has passed this index. */
     private long recordedIndex;
 
+    /** The {@linkplain RecordedResults#checkedIndex checked index} to store. */
+    private long checkedIndex;
+
     /** The term of the last command. */
     private long term;
 
@@ -63,6 +66,7 @@ public final class ResultRecorder {
             boolean isHosted = resources.environment().groupName() != null;
             int heapBytes = isHosted ? ResultChecksums.FEW_BYTES : ResultChecksums.RECENT_BYTES;
             earlier = stored == null ? null : stored.thinnedTo(heapBytes);
+            checkedIndex = stored == null ? 0 : stored.lastCheckedIndex();
         } catch (IOException e) {
             warn(e);
         }
@@ -136,8 +140,30 @@ public final class ResultRecorder {
         recordedIndex = 0;
     }
 
-    /** Takes back what this run has recorded, because those results are wrong. */
+    /** Notes that the member's start has found no record of another member that contradicts this member's results. */
+    void markChecked() {
+        if (checkedIndex == RecordedResults.ALL_CHECKED || replay != null) {
+            return;
+        }
+        boolean hasUnchecked = recordedIndex > checkedIndex;
+        checkedIndex = RecordedResults.ALL_CHECKED;
+        try {
+            RecordedResults stored = hasUnchecked ? file.read(cluster()) : null;
+            if (stored != null) {
+                file.replace(cluster(), stored.asChecked());
+            }
+        } catch (IOException e) {
+            warn(e);
+        }
+        file.endAppending();
+    }
+
+    /** Takes back this run's results, and the unchecked ones of an earlier run, because they are wrong. */
     void revert() {
+        if (earlier != null && earlier.lastCheckedIndex() < earlier.lastIndex()) {
+            earlier = null;
+            replay = null;
+        }
         try {
             if (earlier == null) {
                 file.delete();
@@ -160,7 +186,7 @@ public final class ResultRecorder {
             if (file.canAppend(last)) {
                 file.append(term, last);
             } else {
-                file.replace(cluster(), new RecordedResults(term, origins, checksums.reportAfter(0)));
+                file.replace(cluster(), new RecordedResults(term, checkedIndex, origins, checksums.reportAfter(0)));
             }
             recordedIndex = last.index();
             if (resources.environment().memory().heap().members() > MAX_MEMBERS_WITH_OPEN_FILE) {
@@ -209,6 +235,6 @@ public final class ResultRecorder {
         if (skipIndex != 0) {
             return Long.MAX_VALUE;
         }
-        return earlier == null ? 0 : earlier.lastIndex();
+        return earlier == null ? 0 : earlier.lastCheckedIndex();
     }
 }

@@ -22,8 +22,8 @@ final class ResultsFile {
     /** "PANDORS" and the format, which is 1. */
     private static final long MAGIC = 0x50414E444F525301L;
 
-    /** The header's magic, cluster, and counts of keys and origins. */
-    private static final int FIXED_HEADER_BYTES = 2 * Long.BYTES + 2;
+    /** The header's magic, cluster, checked index, and counts of keys and origins. */
+    private static final int FIXED_HEADER_BYTES = 3 * Long.BYTES + 2;
 
     /** A row's term, index, result, sum, rank and checksum. */
     private static final int FIXED_ROW_BYTES = 4 * Long.BYTES + 1 + Integer.BYTES;
@@ -73,6 +73,7 @@ final class ResultsFile {
         }
         long magic = in.getLong();
         long clusterChecksum = in.getLong();
+        long checkedIndex = in.getLong();
         long[] keys = new long[Byte.toUnsignedInt(in.get())];
         int originCount = Byte.toUnsignedInt(in.get());
         boolean isOwn = magic == MAGIC && clusterChecksum == checksumOf(cluster);
@@ -95,7 +96,8 @@ final class ResultsFile {
             return null;
         }
         List<Checkpoint> origins = List.copyOf(rows.subList(0, originCount));
-        return new RecordedResults(term, origins, new ChecksumReport(keys, rows.subList(originCount, rows.size())));
+        ChecksumReport report = new ChecksumReport(keys, rows.subList(originCount, rows.size()));
+        return new RecordedResults(term, checkedIndex, origins, report);
     }
 
     private static Checkpoint readCheckpoint(ByteBuffer in, int keyCount) {
@@ -137,7 +139,7 @@ final class ResultsFile {
         List<Checkpoint> rows = new ArrayList<>(results.origins());
         rows.addAll(results.report().checkpoints());
         ByteBuffer out = ByteBuffer.allocate(headerBytes(keys.length) + rows.size() * rowBytes(keys.length));
-        out.putLong(MAGIC).putLong(checksumOf(cluster));
+        out.putLong(MAGIC).putLong(checksumOf(cluster)).putLong(results.checkedIndex());
         out.put((byte) keys.length).put((byte) results.origins().size());
         for (long key : keys) {
             out.putLong(key);

@@ -26,7 +26,8 @@ final class ResultsFileTest {
         path = dir.resolve("results");
         file = new ResultsFile(new FileDisk(), path);
         Instance<Long> instance = Instance.of(Codec.longs()).apply(1, 2, index -> index);
-        file.replace(CLUSTER, new RecordedResults(7, List.of(Checkpoint.ORIGIN), instance.checksums.reportAfter(0)));
+        ChecksumReport report = instance.checksums.reportAfter(0);
+        file.replace(CLUSTER, new RecordedResults(7, /* checkedIndex= */ 1, List.of(Checkpoint.ORIGIN), report));
         instance.apply(LAST_INDEX, LAST_INDEX, index -> index);
         file.append(8, instance.checksums.history().last());
         file.close();
@@ -52,6 +53,7 @@ final class ResultsFileTest {
         RecordedResults recorded = file.read(CLUSTER);
 
         assertThat(recorded.term()).isEqualTo(8);
+        assertThat(recorded.checkedIndex()).isEqualTo(1);
         assertThat(replay(recorded, /* changedIndex= */ 0)).isNull();
         assertThat(replay(recorded, 1).describe()).isEqualTo("the result of entry 1");
         assertThat(replay(recorded, LAST_INDEX).describe()).isEqualTo("the result of entry 3");

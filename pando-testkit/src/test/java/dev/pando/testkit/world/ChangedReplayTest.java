@@ -56,6 +56,10 @@ final class ChangedReplayTest extends ReleasesScenario {
                 .isInstanceOf(MachineHaltedException.class);
     }
 
+    private static long appliedIndex(SimulatedMachine machine) {
+        return member(machine).status().machines().orElseThrow().appliedIndex();
+    }
+
     private static Path resultsFile(SimulatedMachine machine) {
         return ResultsFiles.of(machine).get(0);
     }
@@ -100,7 +104,7 @@ final class ChangedReplayTest extends ReleasesScenario {
         List<CompletableFuture<Long>> results =
                 List.of(client.submit(SumMachine.TYPE, 100L), client.submit(SumMachine.TYPE, 100L));
         long last = member(only).status().commitIndex() + results.size();
-        cluster.runUntil(() -> member(only).status().machines().orElseThrow().appliedIndex() >= last, 1_000, "both");
+        cluster.runUntil(() -> appliedIndex(only) >= last, 1_000, "both");
 
         resume(all, newRelease);
 
@@ -134,6 +138,48 @@ final class ChangedReplayTest extends ReleasesScenario {
         resume(all, newRelease);
 
         assertServe(all, 220);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void memberThatIsKilledWhileItCatchesUpStillCopiesTheOldResults(int kills) {
+        List<SimulatedMachine> all = start(3);
+        SimulatedMachine behind = all.get(2);
+        pay(all.get(0));
+        close(behind);
+        pay(all.get(0));
+        close(all.get(0));
+        close(all.get(1));
+        resume(all.subList(0, 2), newRelease);
+        long missedIndex = member(all.get(0)).status().commitIndex();
+        behind.tune(newRelease);
+        for (int i = 0; i < kills; i++) {
+            behind.kill();
+            assertThat(behind.start(Intent.RESUME, List.of())).isNull();
+            cluster.runUntil(() -> appliedIndex(behind) >= missedIndex, 10_000, "the missed command is applied");
+        }
+
+        resume(List.of(behind), newRelease);
+
+        assertServe(all, 220);
+    }
+
+    @Test
+    void uncheckedRecordOfAnotherMemberHaltsNoRollback() {
+        List<SimulatedMachine> all = start(3);
+        SimulatedMachine behind = all.get(2);
+        close(behind);
+        resume(all.subList(0, 2), oldRelease);
+        pay(all.get(0));
+        long missedIndex = member(cluster.leader()).status().commitIndex();
+        behind.kill();
+        behind.tune(newRelease);
+        assertThat(behind.start(Intent.RESUME, List.of())).isNull();
+        cluster.runUntil(() -> appliedIndex(behind) >= missedIndex, 10_000, "the missed command is applied");
+
+        resume(all, oldRelease);
+
+        assertServe(all.subList(0, 2), 110);
     }
 
     @Test
