@@ -27,8 +27,5 @@ final class BackupMutants {
             Mutant.of(
                     "restore-repeats-terms",
                     "A restore continues with the next term, which the old cluster's later leaders have had.",
-                    RAFT.edit(
-                            "runtime/statemachine/offline/Advance",
-                            "Math.max(lastTerm + 1, nowMs * 1_000)",
-                            "lastTerm + 1")));
+                    RAFT.edit("runtime/statemachine/offline/Advance", "beyond(lastTerm, nowMs)", "lastTerm + 1")));
 }

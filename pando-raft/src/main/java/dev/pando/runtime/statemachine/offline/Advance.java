@@ -16,8 +16,8 @@ public record Advance(long minIndexes, long nowMs) {
     /** Keeps indexes exact in JSON readers that use doubles, even after several restores. */
     private static final long MAX_REQUESTED_INDEXES = 1_000_000_000_000_000L;
 
-    /** The number of indexes to skip if the data is already ahead of the clock. */
-    private static final long INDEXES_WITHOUT_CLOCK = 1_000_000_000;
+    /** The number of indexes or terms to skip if the data is already ahead of the clock. */
+    private static final long SKIPPED_WITHOUT_CLOCK = 1_000_000_000;
 
     public Advance {
         check(minIndexes);
@@ -37,7 +37,7 @@ public record Advance(long minIndexes, long nowMs) {
 
     /** Returns the new cluster's first term. */
     public long termAfter(long lastTerm) {
-        return Math.max(lastTerm + 1, nowMs * 1_000);
+        return nowMs == NONE.nowMs ? lastTerm + 1 : beyond(lastTerm, nowMs);
     }
 
     /**
@@ -46,8 +46,12 @@ public record Advance(long minIndexes, long nowMs) {
      * @param lastTimeMs the time of the last entry, which replaces a clock that is behind it
      */
     public long lastSkipped(long lastIndex, long lastTimeMs) {
-        long byClock = Math.max(nowMs, lastTimeMs) * 1_000;
-        long unused = byClock > lastIndex ? byClock : lastIndex + INDEXES_WITHOUT_CLOCK;
+        long unused = beyond(lastIndex, Math.max(nowMs, lastTimeMs));
         return Math.max(unused, lastIndex + minIndexes);
+    }
+
+    private static long beyond(long last, long timeMs) {
+        long byClock = timeMs * 1_000;
+        return byClock > last ? byClock : last + SKIPPED_WITHOUT_CLOCK;
     }
 }

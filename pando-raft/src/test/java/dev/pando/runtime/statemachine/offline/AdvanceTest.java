@@ -28,6 +28,19 @@ final class AdvanceTest {
     }
 
     @Test
+    void dataThatIsAheadOfTheClockStillSkipsTerms() {
+        long termOfEarlierRestore = NOW_MS * 1_000;
+        Advance withUnsetClock = new Advance(0, /* nowMs= */ 60_000);
+
+        assertThat(withUnsetClock.termAfter(termOfEarlierRestore)).isEqualTo(termOfEarlierRestore + 1_000_000_000);
+    }
+
+    @Test
+    void dataWithoutAnEarlierClusterContinuesWithTheNextTerm() {
+        assertThat(Advance.NONE.termAfter(7)).isEqualTo(8);
+    }
+
+    @Test
     void requestIsALowerBound() {
         assertThat(new Advance(1_000_000, 1).lastSkipped(500, 1)).isEqualTo(1_000_500);
     }
