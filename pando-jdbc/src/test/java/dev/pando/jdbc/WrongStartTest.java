@@ -77,6 +77,15 @@ final class WrongStartTest {
         return file;
     }
 
+    private Path backUp(Member source, String name) throws IOException {
+        Path backup = dir.resolve(name);
+        try (PandoClient client = PandoClient.connect(source.self().address());
+                OutputStream out = Files.newOutputStream(backup)) {
+            client.backup(out);
+        }
+        return backup;
+    }
+
     private static String peer(List<String> peers, int index, Path file) {
         return "election-timeout=200ms&peers=" + String.join(",", peers) + "&advertise=" + peers.get(index) + "&import="
                 + file;
@@ -192,14 +201,26 @@ final class WrongStartTest {
     @Test
     void aUsedBackupIsNotRestoredAgain() throws IOException, SQLException {
         Member source = PandoDriver.start(url("source", "found=true&listen=127.0.0.1:0"), Raft.options());
-        Path backup = dir.resolve("notes.backup");
-        try (PandoClient client = PandoClient.connect(source.self().address());
-                OutputStream out = Files.newOutputStream(backup)) {
-            client.backup(out);
-        }
+        Path backup = backUp(source, "notes.backup");
         runAndStop("data", "restore=" + backup, "CREATE TABLE notes (text)");
 
         assertThatThrownBy(() -> run(url("unmounted", "restore=" + backup))).hasMessageContaining("already started");
+    }
+
+    @Test
+    void aTrialOfAnEarlierBackupIsRefused() throws IOException, SQLException {
+        String url = url("source", "found=true&listen=127.0.0.1:0");
+        Member source = PandoDriver.start(url, Raft.options());
+        run(url, "CREATE TABLE notes (text)", "INSERT INTO notes VALUES ('early')");
+        Path early = backUp(source, "early.backup");
+        run(url, "INSERT INTO notes VALUES ('late')");
+        Path late = backUp(source, "late.backup");
+        runAndStop("trial", "restore=" + early, READ);
+
+        assertThatThrownBy(() -> run(url("trial", "restore=" + late), READ)).hasMessageContaining("other data");
+
+        assertThat(run(url("trial", "restore=" + early), READ)).isEqualTo("early");
+        assertThat(run(url("data", "restore=" + late), READ)).isEqualTo("early late");
     }
 
     @Test

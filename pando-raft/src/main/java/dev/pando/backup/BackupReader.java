@@ -99,7 +99,13 @@ public final class BackupReader implements ContentReader {
             long lastTimeMs,
             int level,
             List<CatalogEntry> machines,
-            boolean isPolicyEnforced) {}
+            boolean isPolicyEnforced) {
+
+        /** Returns the index in the trailer, which counts the policy record. */
+        public long trailerIndex() {
+            return isPolicyEnforced ? lastIndex + 1 : lastIndex;
+        }
+    }
 
     private BackupReader(String name, InputStream source) throws IOException {
         this.name = name;

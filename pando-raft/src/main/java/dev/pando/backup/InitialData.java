@@ -1,8 +1,8 @@
 package dev.pando.backup;
 
 import dev.pando.core.membership.ClusterId;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -17,20 +17,23 @@ public interface InitialData {
      * What a file holds.
      *
      * @param source the cluster id in the backup
+     * @param trailerIndex the index in the backup's trailer, which tells the backups of one cluster apart
      * @param fingerprint equal for files with the same data, and without spaces
      */
-    record Content(ClusterId source, String fingerprint) {
-        /** Reads only the header and the final checksum, which covers the whole file. Null if that fails. */
+    record Content(ClusterId source, long trailerIndex, String fingerprint) {
+        /** Reads only the header and the trailer, whose checksum covers the whole file. Null if that fails. */
         public static @Nullable Content ofBackup(Path backup) {
             if (!Files.isRegularFile(backup)) {
                 return null;
             }
             try (BackupReader reader = BackupReader.open(BackupReader.Source.of(backup));
-                    InputStream in = Files.newInputStream(backup)) {
+                    DataInputStream in = new DataInputStream(Files.newInputStream(backup))) {
                 long bytes = Files.size(backup);
-                in.skipNBytes(bytes - Integer.BYTES);
+                in.skipNBytes(bytes - 2 * Long.BYTES - Integer.BYTES);
+                long index = in.readLong();
+                in.skipNBytes(Long.BYTES); // the term
                 String checksum = HexFormat.of().formatHex(in.readNBytes(Integer.BYTES));
-                return new Content(reader.cluster(), reader.cluster() + "-" + bytes + "-" + checksum);
+                return new Content(reader.cluster(), index, reader.cluster() + "-" + bytes + "-" + checksum);
             } catch (IOException e) {
                 return null; // a restore reports the cause
             }

@@ -9,13 +9,14 @@ import java.util.List;
  * member can check the record before it starts or joins, whichever release the other members run.
  *
  * <p>The low half of a bootstrapped cluster's id is a hash of the high half, followed by a hash of the list of peers.
- * The high half of a restored cluster's id ends in a hash of its other bits, and {@link RestoredIds} has the low half.
- * The ids of recovered clusters, of groups, and of clusters from before 0.8 have no such record. The hashes are part of
- * the storage format. Stateless.
+ * The high half of a restored cluster's id has 28 random bits, a hash of the index in the backup's trailer, and a hash
+ * of those two. {@link RestoredIds} has the low half. The ids of recovered clusters, of groups, and of clusters from
+ * before 0.8 have no such record. The hashes are part of the storage format. Stateless.
  */
 public final class ClusterOrigins {
     private static final long PEERS_MASK = 0xffff_ffffL;
     private static final long RESTORED_MASK = 0xff_ffffL;
+    private static final long INDEX_MASK = 0xf_ff00_0000L;
 
     private ClusterOrigins() {}
 
@@ -30,10 +31,15 @@ public final class ClusterOrigins {
     }
 
     /** Returns the id for a cluster that is restored from a backup of the source. */
-    public static ClusterId restored(ClusterId random, ClusterId source) {
-        long kept = random.high() & ~RESTORED_MASK;
-        long high = kept | (RestoredIds.mix(~kept) & RESTORED_MASK);
-        return RestoredIds.of(new ClusterId(high, 0), source);
+    public static ClusterId restored(ClusterId random, ClusterId source, long trailerIndex) {
+        long randomBits = random.high() & ~(INDEX_MASK | RESTORED_MASK);
+        long kept = randomBits | (RestoredIds.mix(randomBits + trailerIndex) & INDEX_MASK);
+        return RestoredIds.of(new ClusterId(markedAsRestored(kept), 0), source);
+    }
+
+    private static long markedAsRestored(long high) {
+        long kept = high & ~RESTORED_MASK;
+        return kept | (RestoredIds.mix(~kept) & RESTORED_MASK);
     }
 
     /** Returns whether a cluster was bootstrapped by peers with this list. */
@@ -49,11 +55,13 @@ public final class ClusterOrigins {
 
     /** Returns whether a cluster is known to have started from some backup. */
     public static boolean wasRestored(ClusterId cluster) {
-        return cluster.high() == restored(cluster, ClusterId.UNKNOWN).high();
+        return cluster.high() == markedAsRestored(cluster.high());
     }
 
-    /** Returns whether a cluster was restored from a backup of the source. */
-    public static boolean wasRestoredFrom(ClusterId cluster, ClusterId source) {
-        return RestoredIds.isRestoredFrom(cluster, source);
+    /** Returns whether a cluster was restored from a backup. Before 0.8, an id recorded only the source. */
+    public static boolean wasRestoredFrom(ClusterId cluster, ClusterId source, long trailerIndex) {
+        return wasRestored(cluster)
+                ? cluster.equals(restored(cluster, source, trailerIndex))
+                : RestoredIds.isRestoredFrom(cluster, source);
     }
 }

@@ -71,6 +71,6 @@ public record InitialFile(Path path, @Nullable Content content, boolean isUsed) 
     }
 
     private boolean hasStartedFromFile(ClusterId cluster) {
-        return content != null && ClusterOrigins.wasRestoredFrom(cluster, content.source());
+        return content != null && ClusterOrigins.wasRestoredFrom(cluster, content.source(), content.trailerIndex());
     }
 }

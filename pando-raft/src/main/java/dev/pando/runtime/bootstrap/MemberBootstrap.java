@@ -407,8 +407,8 @@ public final class MemberBootstrap {
             try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
                 policy.checkRestore(backup.name(), restorer.summary(), options);
                 if (environment.groupName() == null) { // a host has chosen the id of its group
-                    cluster =
-                            ClusterOrigins.restored(cluster, restorer.summary().cluster());
+                    BackupReader.Summary summary = restorer.summary();
+                    cluster = ClusterOrigins.restored(cluster, summary.cluster(), summary.trailerIndex());
                 }
                 Advance advance = new Advance(advanceBy, environment.wallClockMs(loops.preallocator));
                 restorer.checkVersions(options)

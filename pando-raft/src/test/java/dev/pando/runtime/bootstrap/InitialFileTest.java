@@ -15,15 +15,16 @@ import org.junit.jupiter.api.Test;
 final class InitialFileTest {
     private static final ClusterId RANDOM = new ClusterId(0x1122334455667788L, 9);
     private static final ClusterId SOURCE = new ClusterId(1, 2);
+    private static final long INDEX = 500;
     private static final ClusterId EMPTY = ClusterOrigins.bootstrapped(RANDOM, List.of("a:1", "b:1"));
-    private static final ClusterId FROM_SOURCE = ClusterOrigins.restored(RANDOM, SOURCE);
-    private static final ClusterId FROM_OTHER = ClusterOrigins.restored(RANDOM, new ClusterId(3, 4));
+    private static final ClusterId FROM_SOURCE = ClusterOrigins.restored(RANDOM, SOURCE, INDEX);
+    private static final ClusterId FROM_OTHER = ClusterOrigins.restored(RANDOM, new ClusterId(3, 4), INDEX);
 
     private final InitialFile file = backupOf(SOURCE);
     private final InitialFile missing = new InitialFile(Path.of("file"), null, false);
 
     private static InitialFile backupOf(ClusterId cluster) {
-        return new InitialFile(Path.of("file"), new Content(cluster, "fingerprint"), false);
+        return new InitialFile(Path.of("file"), new Content(cluster, INDEX, "fingerprint"), false);
     }
 
     private static Descent recoveredFrom(ClusterId predecessor) {
@@ -33,7 +34,7 @@ final class InitialFileTest {
     @Test
     void theRecordsArePartOfTheStorageFormat() {
         assertThat(EMPTY).hasToString("11223344556677884285f30aeb11670e");
-        assertThat(FROM_SOURCE).hasToString("112233445535fe03bad6c2528e1e773e");
+        assertThat(FROM_SOURCE).hasToString("1122334f6fb351a9c166932ff06ac1f1");
     }
 
     @Test
@@ -41,6 +42,13 @@ final class InitialFileTest {
         assertThat(file.contradiction(FROM_SOURCE, Descent.NONE)).isNull();
         assertThat(file.contradiction(EMPTY, Descent.NONE)).contains("started empty");
         assertThat(file.contradiction(FROM_OTHER, Descent.NONE)).contains("started from other data");
+    }
+
+    @Test
+    void aClusterFromAnotherBackupOfTheSameSourceContradictsTheFile() {
+        ClusterId fromEarlierBackup = ClusterOrigins.restored(RANDOM, SOURCE, INDEX - 1);
+
+        assertThat(file.contradiction(fromEarlierBackup, Descent.NONE)).contains("started from other data");
     }
 
     @Test

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class DatabaseImport implements InitialData, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DatabaseImport.class);
 
+    /** The backup of an import has one made-up entry. */
+    private static final long ONLY_INDEX = 1;
+
     private final Path source;
     private final RaftOptions options;
     private final Path scratch;
@@ -99,7 +102,7 @@ final class DatabaseImport implements InitialData, AutoCloseable {
 
     @Override
     public @Nullable Content content() {
-        return hash == null ? null : new Content(hash, hash.toString());
+        return hash == null ? null : new Content(hash, ONLY_INDEX, hash.toString());
     }
 
     /** Returns the backup, which lasts until {@link #close}. */
