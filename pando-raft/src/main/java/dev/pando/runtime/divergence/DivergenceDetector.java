@@ -415,6 +415,9 @@ public final class DivergenceDetector {
             if (!input.isStarting() || input.isAlarmRaised()) {
                 runs.forgetReceived();
             }
+            if (!input.isStarting()) {
+                runs.markChecked(); // also for a retired state machine, which is no longer judged
+            }
             input.reconnected().forEach(runs::resendTo);
             for (MemberId member : input.isAlarmRaised() ? List.<MemberId>of() : input.ready()) {
                 runs.takeUnsent(member, replacedIndex).forEach(packet -> toSend.add(new Addressed(member, packet)));
@@ -436,7 +439,7 @@ public final class DivergenceDetector {
         if (runs != null && !machine.isContradicted()) { // a difference from a running member raises the alarm instead
             replaceIfChanged(machine.own(), runs);
         }
-        if (runs != null && (hasSupport || input.isOverdue() || !input.isStarting())) {
+        if (runs != null && (hasSupport || input.isOverdue())) {
             runs.markChecked();
         }
         return hasSupport;

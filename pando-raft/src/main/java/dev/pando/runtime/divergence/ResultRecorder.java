@@ -44,6 +44,9 @@ public final class ResultRecorder {
     /** The {@linkplain RecordedResults#checkedIndex checked index} to store. */
     private long checkedIndex;
 
+    /** Whether this start's comparison has ended. A halted replay still leaves the record unchecked. */
+    private boolean isCheckOver;
+
     /** The term of the last command. */
     private long term;
 
@@ -140,8 +143,14 @@ public final class ResultRecorder {
         recordedIndex = 0;
     }
 
+    /** Returns whether another member's record may still contradict a recorded result. */
+    public boolean hasUncheckedResults() {
+        return !isCheckOver && recordedIndex > checkedIndex;
+    }
+
     /** Notes that the member's start has found no record of another member that contradicts this member's results. */
     void markChecked() {
+        isCheckOver = true;
         if (checkedIndex == RecordedResults.ALL_CHECKED || replay != null) {
             return;
         }

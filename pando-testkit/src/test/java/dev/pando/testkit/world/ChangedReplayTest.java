@@ -165,6 +165,28 @@ final class ChangedReplayTest extends ReleasesScenario {
     }
 
     @Test
+    void dueSnapshotWaitsUntilTheMissedCommandsAreCompared() {
+        List<SimulatedMachine> all = start(3);
+        SimulatedMachine behind = all.get(2);
+        pay(all.get(0));
+        close(behind);
+        pay(all.get(0));
+        close(all.get(0));
+        close(all.get(1));
+        resume(all.subList(0, 2), newRelease);
+        long missedIndex = member(all.get(0)).status().commitIndex();
+        behind.kill();
+        behind.tune(options -> newRelease.apply(options).compaction(log -> true));
+        assertThat(behind.start(Intent.RESUME, List.of())).isNull();
+        cluster.runUntil(() -> appliedIndex(behind) >= missedIndex, 10_000, "the missed command is applied");
+        cluster.runFor(30); // enough for a snapshot
+
+        resume(List.of(behind), newRelease);
+
+        assertServe(all, 220);
+    }
+
+    @Test
     void uncheckedRecordOfAnotherMemberHaltsNoRollback() {
         List<SimulatedMachine> all = start(3);
         SimulatedMachine behind = all.get(2);

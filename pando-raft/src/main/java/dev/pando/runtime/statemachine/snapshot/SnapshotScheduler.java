@@ -14,6 +14,7 @@ import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.DiskBudget;
+import dev.pando.runtime.divergence.ResultRecorder;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.metrics.OngoingFailures;
@@ -447,6 +448,11 @@ public final class SnapshotScheduler {
         return requestedIndex >= 0 && !isCovered;
     }
 
+    /** No later start would compare the commands that a snapshot covers, so it waits for this start's comparison. */
+    private boolean hasUncheckedResults() {
+        return machines.recorders().stream().anyMatch(ResultRecorder::hasUncheckedResults);
+    }
+
     /** Takes a snapshot if one was requested or the policy says that one is due, unless one is in progress. */
     public void takeIfDue() {
         isAtHaltLimit = !halts.isEmpty()
@@ -474,7 +480,7 @@ public final class SnapshotScheduler {
         inProgress = true;
         try {
             boolean isDue = isRequested || hasTurn || isReplayTooLong() || askPolicy();
-            if (!isDue) {
+            if (!isDue || (!isRequested && !hasTurn && hasUncheckedResults())) {
                 inProgress = false;
                 return;
             }
