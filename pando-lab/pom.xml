@@ -99,8 +99,20 @@
                 <filter>
                   <artifact>tools.jackson.core:*</artifact>
                   <excludes>
-                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/*LICENSE</exclude>
                     <exclude>META-INF/NOTICE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.prometheus:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.micrometer:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>
                 <filter>
@@ -121,11 +133,12 @@
                     <exclude>META-INF/NOTICE</exclude>
                   </excludes>
                 </filter>
-                <!-- Bouncy Castle only encodes certificates; its provider and algorithms would add 7 MB. Its jars hold no
-                     licence file, so pando-cli's resources do. -->
+                <!-- Bouncy Castle only encodes certificates; its provider and algorithms would add 7 MB. Its licence is
+                     among pando-cli's resources. -->
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>
+                    <exclude>META-INF/LICENSE.md</exclude>
                     <exclude>META-INF/services/**</exclude>
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>org/bouncycastle/crypto/*/*.class</exclude>

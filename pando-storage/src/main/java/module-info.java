@@ -13,7 +13,7 @@ module dev.pando.storage {
     exports dev.pando.storage.ancestry to
             dev.pando,
             dev.pando.testkit;
-    exports dev.pando.storage.files to
+    exports dev.pando.storage.permissions to
             dev.pando,
             dev.pando.jdbc;
     exports dev.pando.storage.snapshot to

@@ -120,7 +120,7 @@ final class MachineBackupTest {
     @ValueSource(booleans = {false, true})
     void stateSessionsSkipsAndCatalogSurvive(boolean customStores) throws IOException {
         hasCustomStores = customStores;
-        Member old = keep(options("old").start(LISTEN));
+        Member old = keep(options("old").compaction(CompactionPolicy.never()).start(LISTEN));
         ClientSession session = old.openClientSession(Duration.ofHours(1)).join();
         session.machine(WordCount.TYPE, 1).submit("word");
         long skipped = halt(old);

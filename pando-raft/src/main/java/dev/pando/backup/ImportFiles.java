@@ -2,7 +2,7 @@ package dev.pando.backup;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.storage.files.PrivateFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;

@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import dev.pando.Member;
 import dev.pando.StartException;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.files.PrivateFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

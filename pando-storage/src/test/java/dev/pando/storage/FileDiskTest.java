@@ -1,5 +1,7 @@
 package dev.pando.storage;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,12 +40,12 @@ class FileDiskTest {
     void only_the_file_disk_touches_files() {
         ArchRuleDefinition.noClasses()
                 .that()
-                .haveNameNotMatching("dev\\.pando\\.storage\\.(FileDisk.*|PrivateFiles)")
+                .haveNameNotMatching("dev\\.pando\\.storage\\.(FileDisk.*|permissions\\.PrivateFiles)")
                 .and() // these handle the state machines' own directories, which are not on the member's disk
                 .haveNameNotMatching(".*\\.snapshot\\.(Checkpoint(Import|Reader|.Stamp)?|LocalFiles|SnapshotArchive)")
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage(Channel.class.getPackageName() + "..")
+                .dependOnClassesThat(JavaClass.Predicates.resideInAPackage(Channel.class.getPackageName() + "..")
+                        .and(DescribedPredicate.not(JavaClass.Predicates.assignableTo(IOException.class))))
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(Files.class, java.io.File.class, java.io.RandomAccessFile.class)

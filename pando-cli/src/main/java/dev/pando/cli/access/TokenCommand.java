@@ -7,7 +7,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.storage.files.PrivateFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.pando.cli.groups;
 import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.support.CommandException;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.files.PrivateFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-/** Creates the files that hold data, so that only their owner can access them. */
+/** Reads, writes and checks the small files and directories that members and hosts keep on a disk. */
 @NullMarked
 package dev.pando.storage.files;
 

@@ -1,7 +1,7 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.files.PrivateFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -9,7 +9,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.PlainFiles;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
-import dev.pando.storage.files.PrivateFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

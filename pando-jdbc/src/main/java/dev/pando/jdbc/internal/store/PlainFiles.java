@@ -1,7 +1,7 @@
 package dev.pando.jdbc.internal.store;
 
 import dev.pando.sqlite.internal.files.DatabaseFiles;
-import dev.pando.storage.files.PrivateFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,4 +1,4 @@
-package dev.pando.storage.files;
+package dev.pando.storage.permissions;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;

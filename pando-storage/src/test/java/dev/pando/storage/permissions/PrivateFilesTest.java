@@ -1,4 +1,4 @@
-package dev.pando.storage.files;
+package dev.pando.storage.permissions;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
