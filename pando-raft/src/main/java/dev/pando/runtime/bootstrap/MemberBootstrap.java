@@ -546,8 +546,7 @@ public final class MemberBootstrap {
         if (former != null) {
             unlessDuplicate = () ->
                     check.start(begin, node::fail, evidence -> Quarantines.stopDuplicate(node, resources, evidence));
-        } else if (node.configuration().voters().size() == 1
-                && node.configuration().isVoter(identity.member())) {
+        } else if (mayBeTrial(node.configuration(), identity)) {
             unlessDuplicate = () -> check.probeHints(begin, node::fail);
         } else {
             unlessDuplicate = begin;
@@ -556,6 +555,12 @@ public final class MemberBootstrap {
             return unlessDuplicate;
         }
         return () -> FirstStartCheck.run(node, resources, identity.ancestry(), unlessDuplicate);
+    }
+
+    /** With a list of peers, a restored cluster or a clone is exempt, because those peers may still run its source. */
+    private boolean mayBeTrial(Configuration configuration, Identity identity) {
+        boolean isOnlyVoter = configuration.voters().size() == 1 && configuration.isVoter(identity.member());
+        return isOnlyVoter && (options.peers().isEmpty() || ClusterOrigins.hasStartedEmpty(identity.cluster()));
     }
 
     /** Runs a task on the node's loop, unless a state machine's factory stops the member first. */

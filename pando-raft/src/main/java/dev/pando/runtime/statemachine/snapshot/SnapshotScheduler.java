@@ -450,7 +450,8 @@ public final class SnapshotScheduler {
 
     /** No later start would compare the commands that a snapshot covers, so it waits for this start's comparison. */
     private boolean hasUncheckedResults() {
-        return machines.recorders().stream().anyMatch(ResultRecorder::hasUncheckedResults);
+        boolean hasOthers = machines.configuration().servers().size() > 1;
+        return hasOthers && machines.recorders().stream().anyMatch(ResultRecorder::hasUncheckedResults);
     }
 
     /** Takes a snapshot if one was requested or the policy says that one is due, unless one is in progress. */
