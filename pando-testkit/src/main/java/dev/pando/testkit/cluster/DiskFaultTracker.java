@@ -3,6 +3,7 @@ package dev.pando.testkit.cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.world.ResultsFiles;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -142,7 +143,8 @@ public final class DiskFaultTracker {
         recheckSnapshots(machine);
         Path failed = machine.disk().failed();
         // A segment that is being preallocated holds no data yet, so its failure only surfaces at the next write.
-        if (failed == null || failed.toString().endsWith(".new")) {
+        // Recorded results are only evidence for a later replay, so a member continues without them.
+        if (failed == null || failed.toString().endsWith(".new") || ResultsFiles.isOne(failed)) {
             failedSince.remove(machine);
             return false;
         }

@@ -13,6 +13,7 @@ import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.world.ResultsFiles;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,11 +53,6 @@ public final class HealthChecks {
         return machines(member).stream()
                 .filter(machine -> MachineState.HALTED.matches(machine.state()))
                 .toList();
-    }
-
-    /** Returns whether a state machine has halted because its results differ from recorded ones. */
-    static boolean isChangedResult(MachineStatus halt) {
-        return halt.trouble().matches(".*has changed (the|a) result of entr.*");
     }
 
     static List<MachineStatus> machines(LocalMember member) {
@@ -126,7 +122,7 @@ public final class HealthChecks {
             case RESTART -> process.hasCauseToHalt(halt.name()) || process.isOutdated();
             default -> process.hasCauseToHalt(halt.name());
         };
-        boolean hasChangedResult = isChangedResult(halt) && deployment.divergence.hasBegun();
+        boolean hasChangedResult = ResultsFiles.isChangedResult(halt) && deployment.divergence.hasBegun();
         if (!hasCause && !hasChangedResult) {
             fail(node, "has halted: " + halt.trouble());
         }

@@ -13,6 +13,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.fault.OperatorCheck;
 import dev.pando.testkit.recovery.Node;
 import dev.pando.testkit.recovery.Site;
+import dev.pando.testkit.world.ResultsFiles;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.time.Duration;
@@ -249,7 +250,7 @@ public final class WayOut {
             procedures.postponeDeadline(node, halt.haltedIndex(), Duration.ofHours(1));
         } else if (remedy == Remedy.AWAIT_SNAPSHOT && hasLostItsSource(node)) {
             procedures.restart(node); // gives up the replacement
-        } else if (HealthChecks.isChangedResult(halt)
+        } else if (ResultsFiles.isChangedResult(halt)
                 && !awaitsSnapshot
                 && !unfixedNodes().contains(node)) {
             procedures.acceptChangedResults(node); // the recorded results were the wrong ones

@@ -2,6 +2,7 @@ package dev.pando.testkit.invariant;
 
 import dev.pando.core.Ready;
 import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.world.ResultsFiles;
 import java.nio.file.Path;
 
 /** Checks that a member's log store reports nothing as durable after a write or fsync of a log file has failed. */
@@ -14,7 +15,7 @@ final class NothingIsDurableAfterAFailure extends Invariant {
         boolean isOfLog = failed != null
                 && failed.toString().contains("/groups/")
                 && !failed.toString().contains("/snapshots")
-                && !failed.toString().contains("/results-")
+                && !ResultsFiles.isOne(failed)
                 && !mayBeOfAppliedFile(member, failed)
                 && !failed.toString().endsWith(".new");
         check(!isOfLog, "%s reports %s as durable, although I/O on %s has failed", member, persist, failed);

@@ -16,6 +16,7 @@ import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.workload.TallyMachine.Action;
 import dev.pando.testkit.workload.TallyMachine.Command;
+import dev.pando.testkit.world.ResultsFiles;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
@@ -164,6 +165,10 @@ public final class LocalDefects {
         } else if (!hasDiverged) {
             onViolation.accept(
                     new Violation(HealthyOperations.NAME, "'local' halted on " + host + " without a defect"));
+        } else if (ResultsFiles.isChangedResult(halted) && Remedy.ofText(halted.remedy()) == Remedy.RESTART) {
+            host.kill();
+            ResultsFiles.delete(host); // the defect has caused the recorded results
+            cluster.start(host);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.testkit.world;
 
+import dev.pando.MachinesStatus.MachineStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -9,10 +10,19 @@ import java.util.List;
 public final class ResultsFiles {
     private ResultsFiles() {}
 
+    public static boolean isOne(Path file) {
+        return String.valueOf(file.getFileName()).matches("results-[0-9a-f]{8}");
+    }
+
     public static List<Path> of(SimulatedMachine machine) {
         return machine.disk().files().keySet().stream()
-                .filter(file -> String.valueOf(file.getFileName()).matches("results-[0-9a-f]{8}"))
+                .filter(ResultsFiles::isOne)
                 .toList();
+    }
+
+    /** Returns whether a state machine has halted because its results differ from recorded ones. */
+    public static boolean isChangedResult(MachineStatus halt) {
+        return halt.trouble().matches(".*has changed (the|a) result of entr.*");
     }
 
     /** Deletes the files of a stopped member, as an operator or a power failure may. */
