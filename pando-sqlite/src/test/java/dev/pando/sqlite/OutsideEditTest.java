@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -130,6 +131,19 @@ final class OutsideEditTest {
             assertThat(permissions()).doesNotContain("w");
         }
         assertThat(permissions()).startsWith("rw");
+    }
+
+    /** The superuser can also move a read-only log, so the permissions show whether another user could. */
+    @Test
+    void checkpointMakesTheLogWritableAfterSqliteHasCopiedTheFilesPermissions() throws Exception {
+        try (TestStore db = open()) {
+            Path log = Path.of(liveFile() + "-wal");
+            Files.setPosixFilePermissions(log, Files.getPosixFilePermissions(liveFile()));
+
+            db.store.checkpoint(Files.createDirectory(dir.resolve("copy"))).call();
+
+            assertThat(Files.getPosixFilePermissions(log)).contains(PosixFilePermission.OWNER_WRITE);
+        }
     }
 
     @Test

@@ -96,7 +96,11 @@ final class EditGuard {
         }
     }
 
-    /** Opens one more connection that can write. SQLite checks the permissions only when it opens the file. */
+    /**
+     * Opens one more connection that can write. SQLite checks the permissions only when it opens a file.
+     *
+     * @param opener must also open the write-ahead log, which SQLite does at the connection's first read
+     */
     synchronized Link whileWritable(Supplier<Link> opener) {
         setWritable(true);
         try {
@@ -219,10 +223,18 @@ final class EditGuard {
         return index.commitCount();
     }
 
-    /** May have no effect. Windows is left out, because it cannot delete the read-only file that a crash leaves. */
+    /** A connection that opens an empty log gives it the permissions of the database, so the log can be read-only too. */
     private void setWritable(boolean isWritable) {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            boolean unused = file.toFile().setWritable(isWritable, /* ownerOnly= */ isWritable);
+        setWritable(file, isWritable);
+        if (isWritable) {
+            setWritable(logStamp.file(), /* isWritable= */ true);
+        }
+    }
+
+    /** May have no effect. Windows is left out, because it cannot delete the read-only file that a crash leaves. */
+    private static void setWritable(Path target, boolean isWritable) {
+        if (target.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            boolean unused = target.toFile().setWritable(isWritable, /* ownerOnly= */ isWritable);
         }
     }
 

@@ -79,7 +79,17 @@ public final class Links implements AutoCloseable {
         requireOwnFiles();
         Supplier<Link> opener = () -> open(file.toUri().toASCIIString(), /* isReadOnly= */ false);
         EditGuard current = guard;
-        return extended(current == null ? opener.get() : current.whileWritable(opener));
+        return extended(current == null ? opener.get() : current.whileWritable(() -> withOpenLog(opener.get())));
+    }
+
+    private static Link withOpenLog(Link link) {
+        try {
+            long unused = link.count("PRAGMA schema_version");
+            return link;
+        } catch (RuntimeException | Error e) {
+            Link.closeQuietly(link);
+            throw e;
+        }
     }
 
     /** Like {@link #openForWriting}, without the {@link Extensions} and the driver's extra query after each insert. */
