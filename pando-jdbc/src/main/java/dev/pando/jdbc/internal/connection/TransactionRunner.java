@@ -194,17 +194,27 @@ final class TransactionRunner {
         }
     }
 
-    /** Sends the waiting commands as one batch. */
+    /**
+     * Sends the waiting commands as one batch. A command that fails at once causes the next waiter's command, which a
+     * nested call leaves to the outer one, so that the stack does not grow with the number of waiters.
+     */
     private void sendRequests() {
+        if (sending.isHeldByCurrentThread()) {
+            return;
+        }
         sending.lock();
         try {
-            AppendBurst.run(() -> {
-                for (Runnable request = requests.poll(); request != null; request = requests.poll()) {
-                    request.run();
-                }
-            });
+            while (!requests.isEmpty()) { // the end of a burst can fail a command too
+                AppendBurst.run(this::runRequests);
+            }
         } finally {
             sending.unlock();
+        }
+    }
+
+    private void runRequests() {
+        for (Runnable request = requests.poll(); request != null; request = requests.poll()) {
+            request.run();
         }
     }
 
