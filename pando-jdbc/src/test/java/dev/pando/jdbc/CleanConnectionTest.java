@@ -16,6 +16,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,30 @@ final class CleanConnectionTest {
                         BatchUpdateException.class,
                         e -> assertThat(e.getUpdateCounts()).hasSize(stored));
         assertThat(db.isClosed()).isEqualTo(aborts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stoppedBatchOfAPlainStatementOrScriptCountsExactlyItsCommits(boolean isScript) throws Exception {
+        List<String> entries = List.of("INSERT INTO t VALUES (2)", ENDLESS, "INSERT INTO t VALUES (3)");
+        Statement statement = db.createStatement();
+        for (String entry : entries) {
+            statement.addBatch(entry);
+        }
+        Future<?> batch = isScript
+                ? elsewhere(() -> statement.executeUpdate(String.join(";", entries)))
+                : elsewhere(statement::executeBatch);
+        Sql.awaitRunningQuery();
+
+        statement.cancel();
+
+        failsWith("HY000", batch);
+        assertThatThrownBy(batch::get)
+                .cause()
+                .isInstanceOfSatisfying(
+                        BatchUpdateException.class,
+                        e -> assertThat(e.getUpdateCounts()).containsExactly(isScript ? Statement.SUCCESS_NO_INFO : 1));
+        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 2");
     }
 
     @Test

@@ -19,6 +19,8 @@ import java.sql.SQLNonTransientException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -87,10 +89,16 @@ final class Errors {
         if (!invitesRetry) {
             return error;
         }
-        int[] counts = error instanceof BatchUpdateException batch ? batch.getUpdateCounts() : new int[0];
+        int[] counts = error instanceof BatchUpdateException batch ? batch.getUpdateCounts() : countsOfScript(commits);
         String message = "The call has made its first " + commits + " commits, so do not repeat all of it. The next"
                 + " statement has failed. " + error.getMessage();
         return new BatchUpdateException(message, PARTLY_DONE, error.getErrorCode(), counts, error);
+    }
+
+    private static int[] countsOfScript(int commits) {
+        int[] counts = new int[commits];
+        Arrays.fill(counts, Statement.SUCCESS_NO_INFO);
+        return counts;
     }
 
     /** Returns the error for a wait that has ended a transaction. If that is in doubt, its connection is closed. */

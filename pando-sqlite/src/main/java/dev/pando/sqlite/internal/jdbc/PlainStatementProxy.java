@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,9 @@ final class PlainStatementProxy extends StatementProxy {
             try {
                 counts[i] = runEntry(entries.get(i));
             } catch (SQLException e) {
-                throw new BatchUpdateException("batch entry " + i + ": " + e.getMessage(), null, 0, toInts(counts), e);
+                long[] reported = isOfPandosDriver(e) ? Arrays.copyOf(counts, i) : counts;
+                String message = "batch entry " + i + ": " + e.getMessage();
+                throw new BatchUpdateException(message, null, 0, toInts(reported), e);
             }
         }
         return counts;

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteException;
 
 /** A {@link PreparedStatement}. The driver's own setters convert each parameter, once. */
 final class PreparedStatementProxy extends StatementProxy {
@@ -94,7 +93,7 @@ final class PreparedStatementProxy extends StatementProxy {
         try {
             run(statement, batch.get(index));
         } catch (SQLException e) {
-            if (e instanceof SQLiteException || connections.turns == null) {
+            if (!isOfPandosDriver(e)) {
                 throw e;
             }
             String message = "batch entry " + index + ": " + e.getMessage();

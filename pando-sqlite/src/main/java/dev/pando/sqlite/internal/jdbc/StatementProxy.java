@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteException;
 import org.sqlite.core.Codes;
 
 /** What plain and prepared statements share: running one compiled statement, and holding its result. */
@@ -89,6 +90,12 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
 
     static int[] toInts(long[] counts) {
         return Arrays.stream(counts).mapToInt(count -> (int) count).toArray();
+    }
+
+    /** Returns whether Pando's driver has stopped or failed a statement. A batch then counts only the earlier entries. */
+    final boolean isOfPandosDriver(SQLException error) {
+        boolean isOfSqlite = error instanceof SQLiteException && error.getErrorCode() != Codes.SQLITE_INTERRUPT;
+        return connections.turns != null && !isOfSqlite;
     }
 
     final Compiled compile(String sql) throws SQLException {
