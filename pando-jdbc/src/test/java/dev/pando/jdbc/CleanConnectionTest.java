@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +143,26 @@ final class CleanConnectionTest {
         rows(other, "COMMIT");
 
         assertThat(waiting.get()).isEqualTo("20");
+    }
+
+    /** A watchdog often checks that before it cancels or aborts. */
+    @Test
+    void isClosedDoesNotWaitForARunningCall() throws Exception {
+        Statement statement = db.createStatement();
+        Future<Boolean> running = elsewhere(() -> statement.execute(ENDLESS));
+        Sql.awaitRunningQuery();
+
+        FutureTask<Boolean> isEitherClosed = new FutureTask<>(() -> statement.isClosed() || db.isClosed());
+        Thread watchdog = Thread.ofPlatform().start(isEitherClosed);
+        while (watchdog.isAlive() && watchdog.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+        }
+        boolean hasReturned = isEitherClosed.isDone();
+        statement.cancel();
+
+        failsWith("57014", running);
+        assertThat(hasReturned).isTrue();
+        assertThat(isEitherClosed.get()).isFalse();
     }
 
     @Test

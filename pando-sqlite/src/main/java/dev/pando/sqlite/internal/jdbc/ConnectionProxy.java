@@ -27,7 +27,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
 
     private final boolean survivesClose;
     private boolean isAutoCommit = true;
-    private boolean isClosed;
+    private volatile boolean isClosed;
     private int isolation = Connection.TRANSACTION_SERIALIZABLE;
     private int savepointCount;
 

@@ -46,6 +46,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
     /** Handles a call on the handler's thread, while this object is open. */
     abstract @Nullable Object call(Method method, Object[] arguments) throws SQLException;
 
+    /** Called by any thread, also during a call of another one. */
     abstract boolean isClosed();
 
     void close() throws SQLException {}
@@ -73,7 +74,10 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         }
     }
 
-    /** Handles a call on a connection of Pando's driver. Neither an abort nor a closed connection waits for a turn. */
+    /**
+     * Handles a call on a connection of Pando's driver. Neither an abort nor a closed connection waits for a turn. Nor
+     * does {@code isClosed}, which often precedes a cancellation.
+     */
     private @Nullable Object invokeInTurn(Lock turns, Object self, Method method, Object[] arguments)
             throws SQLException {
         if (method.getName().equals("abort")) {
@@ -82,6 +86,9 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         }
         if (connections.backend.closedBy() != null) {
             return callAfterEnd(self, method, arguments);
+        }
+        if (method.getName().equals("isClosed")) {
+            return dispatch(self, method, arguments);
         }
         turns.lock();
         try {

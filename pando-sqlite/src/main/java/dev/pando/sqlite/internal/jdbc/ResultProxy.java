@@ -21,7 +21,7 @@ class ResultProxy extends JdbcProxy<ResultSet> {
     /** Null for a result of the database's metadata. */
     private final @Nullable StatementProxy statement;
 
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     ResultProxy(Connections connections, @Nullable StatementProxy statement, Cursor cursor) {
         super(connections, ResultSet.class);

@@ -26,7 +26,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
     private @Nullable Long generatedKey;
     private long updateCount = -1;
     private int timeoutSeconds;
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     StatementProxy(ConnectionProxy connection, Statement options, Class<? extends Statement> type) {
         super(connection.connections, type);
