@@ -177,6 +177,21 @@ final class CleanConnectionTest {
         assertThat(rows(db, "SELECT v FROM t")).isEqualTo("1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cancelStopsAResultWhoseMetadataIsRead(boolean cancelsFirst) throws SQLException {
+        Statement statement = db.createStatement();
+        ResultSet result = statement.executeQuery(
+                "WITH RECURSIVE n(i) AS (SELECT v FROM t UNION ALL SELECT i + 1 FROM n LIMIT 10000) SELECT i FROM n");
+        if (!cancelsFirst) {
+            assertThat(result.getMetaData().getColumnCount()).isEqualTo(1);
+        }
+
+        statement.cancel();
+
+        failsWith("57014", () -> Sql.text(result));
+    }
+
     @Test
     void connectionOfAStoppedMemberRollsBackAndReportsThatAfterAFailedRestart() throws Exception {
         db.setAutoCommit(false);

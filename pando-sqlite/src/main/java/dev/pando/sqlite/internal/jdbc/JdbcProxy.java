@@ -56,6 +56,11 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         return this;
     }
 
+    /** Returns whether a call of this object continues an earlier run of its {@link #statement}. */
+    boolean readsResult() {
+        return type == ResultSet.class;
+    }
+
     @Nullable Object callWhenClosed(Method method) throws SQLException {
         throw new SQLException("The " + type.getSimpleName() + " is closed.");
     }
@@ -95,7 +100,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             if (connections.backend.closedBy() != null) {
                 return callAfterEnd(self, method, arguments);
             }
-            connections.backend.beginCall(statement(), /* readsResult= */ type == ResultSet.class);
+            connections.backend.beginCall(statement(), readsResult());
             return dispatch(self, method, arguments);
         } catch (SQLException e) {
             throw connections.backend.translate(e);
@@ -207,6 +212,16 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             @Override
             boolean isClosed() {
                 return owner.isClosed();
+            }
+
+            @Override
+            JdbcProxy<?> statement() {
+                return owner.statement();
+            }
+
+            @Override
+            boolean readsResult() {
+                return owner.readsResult();
             }
         };
         return view.proxy;
