@@ -219,6 +219,19 @@ final class CleanConnectionTest {
     }
 
     @Test
+    void commitAfterAFailedSwitchToAutoCommitFailsToo() throws Exception {
+        db.setAutoCommit(false);
+        rows(db, "UPDATE t SET v = v + 1 RETURNING v");
+        elsewhere(() -> rows(other, "UPDATE t SET v = 7")).get();
+
+        failsWith("40001", () -> db.setAutoCommit(true));
+        failsWith("40001", db::commit);
+
+        db.setAutoCommit(true);
+        assertThat(rows(db, "SELECT v FROM t")).isEqualTo("7");
+    }
+
+    @Test
     void abortRollsBackAndALaterRollbackDoesNothing() throws SQLException {
         db.setAutoCommit(false);
         rows(db, "DELETE FROM t");

@@ -128,6 +128,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             transaction.commit();
         } catch (SQLException e) {
             if (!transaction.isOpen()) {
+                failedCommit = e;
                 transaction.beginNext();
             }
             throw e;
