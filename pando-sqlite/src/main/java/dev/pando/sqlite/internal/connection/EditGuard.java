@@ -223,7 +223,7 @@ final class EditGuard {
         return index.commitCount();
     }
 
-    /** A connection that opens an empty log gives it the permissions of the database, so the log can be read-only too. */
+    /** SQLite gives an empty log the permissions of the database when it opens it, so the log can be read-only too. */
     private void setWritable(boolean isWritable) {
         setWritable(file, isWritable);
         if (isWritable) {

@@ -92,7 +92,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         return Arrays.stream(counts).mapToInt(count -> (int) count).toArray();
     }
 
-    /** Returns whether Pando's driver has stopped or failed a statement. A batch then counts only the earlier entries. */
+    /** Returns whether Pando's driver has stopped or failed a statement. A batch then counts only earlier entries. */
     final boolean isOfPandosDriver(SQLException error) {
         boolean isOfSqlite = error instanceof SQLiteException && error.getErrorCode() != Codes.SQLITE_INTERRUPT;
         return connections.turns != null && !isOfSqlite;
