@@ -65,6 +65,68 @@ final class CleanConnectionTest {
         assertThat(Thread.interrupted()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"BEGIN", "SAVEPOINT s"})
+    void failedScriptOrBatchEndsTheTransactionThatItBegan(String begin) throws SQLException {
+        List<String> script = List.of(begin, "INSERT INTO t VALUES (9)", "INSERT INTO t VALUES (1)", "COMMIT");
+        Statement statement = db.createStatement();
+
+        failsWith("23505", () -> statement.executeUpdate(String.join(";", script)));
+        rows(db, "INSERT INTO t VALUES (2)");
+        for (String sql : script) {
+            statement.addBatch(sql);
+        }
+        assertThatThrownBy(statement::executeBatch).isInstanceOf(BatchUpdateException.class);
+        rows(db, "INSERT INTO t VALUES (3)");
+
+        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 2 3");
+    }
+
+    @Test
+    void applicationMayRollBackAfterAFailedScriptUntilItWritesAgain() throws SQLException {
+        String script = "BEGIN; INSERT INTO t VALUES (1); COMMIT";
+        Statement statement = db.createStatement();
+
+        failsWith("23505", () -> statement.executeUpdate(script));
+        rows(db, "ROLLBACK");
+        failsWith("23505", () -> statement.executeUpdate(script));
+        rows(db, "INSERT INTO t VALUES (2)");
+
+        assertThatThrownBy(() -> rows(db, "ROLLBACK")).hasMessageContaining("no transaction is active");
+    }
+
+    @Test
+    void failedScriptKeepsATransactionThatBeganBeforeIt() throws SQLException {
+        rows(db, "BEGIN");
+
+        failsWith(
+                "23505",
+                () -> db.createStatement().executeUpdate("INSERT INTO t VALUES (2); INSERT INTO t VALUES (1)"));
+        rows(db, "COMMIT");
+
+        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 2");
+    }
+
+    @Test
+    void recipeForgetsTheIdOfARejectedPayment() throws SQLException {
+        rows(db, "CREATE TABLE payments (id PRIMARY KEY)", "CREATE TABLE account (cents CHECK (cents >= 0))");
+        rows(db, "INSERT INTO account VALUES (100)");
+
+        failsWith("23514", () -> Payments.pay(db, "large", 500));
+        Payments.pay(db, "small", 1);
+
+        assertThat(rows(other, "SELECT id FROM payments")).isEqualTo("small");
+    }
+
+    @Test
+    void savepointDoesNotTurnAutoCommitOffBehindAPool() throws SQLException {
+        assertThatThrownBy(db::setSavepoint).hasMessageContaining("setAutoCommit(false)");
+        rows(db, "INSERT INTO t VALUES (2)");
+
+        assertThat(db.getAutoCommit()).isTrue();
+        assertThat(rows(other, "SELECT v FROM t")).isEqualTo("1 2");
+    }
+
     @Test
     void failedSwitchToAutoCommitLeavesTheModeUnchanged() throws SQLException {
         rows(db, "CREATE TABLE child (v REFERENCES t DEFERRABLE INITIALLY DEFERRED)");

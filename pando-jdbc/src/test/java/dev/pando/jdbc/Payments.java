@@ -19,6 +19,9 @@ public final class Payments {
                 charge.executeUpdate();
             }
             db.commit();
+        } catch (SQLException e) {
+            db.rollback(); // otherwise a later commit would store the id without the charge
+            throw e;
         }
     }
 }

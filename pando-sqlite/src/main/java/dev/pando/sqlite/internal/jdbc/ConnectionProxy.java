@@ -214,7 +214,27 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         }
     }
 
+    /**
+     * Runs the statements of a script or a batch. A pool does not roll back in auto-commit mode, so a transaction that
+     * they begin must end if they fail. Otherwise it would swallow the writes of the connection's next borrowers.
+     */
+    <T> T runScript(Backend.Call<T> statements) throws SQLException {
+        boolean ownsTransaction = connections.turns != null && isAutoCommit && !transaction.isOpen();
+        try {
+            return statements.run();
+        } catch (SQLException | RuntimeException e) {
+            if (ownsTransaction && transaction.isOpen()) {
+                transaction.abandon();
+            }
+            throw e;
+        }
+    }
+
+    /** sqlite-jdbc turns auto-commit off here. A pool would not notice that, and would never commit later writes. */
     private Savepoint setSavepoint(@Nullable String name) throws SQLException {
+        if (isAutoCommit && connections.turns != null) {
+            throw new SQLException("A savepoint needs a transaction. Call setAutoCommit(false) first.", "25000");
+        }
         isAutoCommit = false;
         savepointCount++;
         Savepoint savepoint =

@@ -14,6 +14,10 @@ import org.sqlite.core.DB;
 final class LogicalTransaction {
     private enum State {
         NONE,
+
+        /** Like {@link #NONE}, just after {@link #abandon}. The application may still roll back. */
+        ABANDONED,
+
         BEGUN,
 
         /** A savepoint has begun the transaction, so releasing that savepoint commits it. */
@@ -55,11 +59,11 @@ final class LogicalTransaction {
     }
 
     boolean isOpen() {
-        return state != State.NONE;
+        return state != State.NONE && state != State.ABANDONED;
     }
 
     void begin() throws SQLException {
-        if (state != State.NONE) {
+        if (isOpen()) {
             throw error("cannot start a transaction within a transaction");
         }
         beginNext();
@@ -74,6 +78,9 @@ final class LogicalTransaction {
     /** Writes must not alternate between two transactions, or a rollback of one would undo a part of the other. */
     void beforeWrite() throws SQLException {
         requireNotUndone();
+        if (state == State.ABANDONED) {
+            state = State.NONE;
+        }
         if (!own.isEmpty() && !top().owner.equals(this)) {
             throw new SQLException("The database is locked by a transaction that this handler began later, on another"
                     + " connection. End that transaction first.");
@@ -84,7 +91,7 @@ final class LogicalTransaction {
     }
 
     void commit() throws SQLException {
-        if (state == State.NONE) {
+        if (!isOpen()) {
             throw error("cannot commit - no transaction is active");
         }
         requireNotUndone();
@@ -101,7 +108,11 @@ final class LogicalTransaction {
     }
 
     void rollBack() throws SQLException {
-        if (state == State.NONE) {
+        if (state == State.ABANDONED) {
+            state = State.NONE;
+            return;
+        }
+        if (!isOpen()) {
             throw error("cannot rollback - no transaction is active");
         }
         try {
@@ -116,14 +127,20 @@ final class LogicalTransaction {
         if (!own.isEmpty()) {
             undoAfter(0);
         }
-        if (state != State.NONE) {
+        if (isOpen()) {
             end();
         }
     }
 
+    /** Rolls back a transaction that SQLite would have left open for the application's own rollback. */
+    void abandon() {
+        discard();
+        state = State.ABANDONED;
+    }
+
     void setSavepoint(String name) throws SQLException {
         beforeWrite();
-        if (state == State.NONE) {
+        if (!isOpen()) {
             state = State.IMPLICIT;
             backend.transactionBegun();
         }

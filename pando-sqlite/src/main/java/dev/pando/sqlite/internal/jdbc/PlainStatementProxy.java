@@ -36,9 +36,13 @@ final class PlainStatementProxy extends StatementProxy {
 
     @Override
     long executeUpdate(Object[] arguments) throws SQLException {
+        return connection.runScript(() -> runAll((String) arguments[0]));
+    }
+
+    private long runAll(String script) throws SQLException {
         long totalChanges = 0;
         ParsedSql first = null;
-        for (String sql : backend.split((String) arguments[0])) {
+        for (String sql : backend.split(script)) {
             Compiled statement = switchTo(sql);
             totalChanges += run(statement, statement.values());
             skipRows();
@@ -59,6 +63,10 @@ final class PlainStatementProxy extends StatementProxy {
     long[] executeBatch() throws SQLException {
         List<String> entries = List.copyOf(batch);
         batch.clear();
+        return connection.runScript(() -> runEntries(entries));
+    }
+
+    private long[] runEntries(List<String> entries) throws SQLException {
         long[] counts = new long[entries.size()];
         for (int i = 0; i < counts.length; i++) {
             try {

@@ -15,8 +15,7 @@ import org.sqlite.core.Codes;
 /** What plain and prepared statements share: running one compiled statement, and holding its result. */
 abstract class StatementProxy extends JdbcProxy<Statement> {
     final Backend backend;
-
-    private final ConnectionProxy connection;
+    final ConnectionProxy connection;
 
     /** A statement of the driver that never runs. It validates and keeps options such as the fetch size. */
     private final Statement options;
