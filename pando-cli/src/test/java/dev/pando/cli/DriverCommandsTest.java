@@ -7,6 +7,8 @@ import dev.pando.Raft;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.jdbc.PandoDataSource;
 import dev.pando.jdbc.PandoDriver;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -75,7 +77,7 @@ final class DriverCommandsTest {
     }
 
     @Test
-    void exportWritesTheCommittedRowsAndOverwritesNoFile() throws SQLException {
+    void exportWritesTheCommittedRowsAndOverwritesNoFile() throws IOException, SQLException {
         String file = dir.resolve("copy.db").toString();
         beginDeletion();
 
@@ -89,5 +91,9 @@ final class DriverCommandsTest {
         }
         assertThat(run("export-sqlite", file)).isNotZero();
         assertThat(cli.err()).contains("already exists");
+
+        Files.move(Path.of(file), dir.resolve("other.db-wal"));
+        assertThat(run("export-sqlite", dir.resolve("other.db").toString())).isNotZero();
+        assertThat(cli.err()).contains("other.db-wal");
     }
 }

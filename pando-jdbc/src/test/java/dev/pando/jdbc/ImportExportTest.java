@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves data between plain SQLite files and clusters. */
 @Tag("real-clock")
@@ -108,6 +110,20 @@ final class ImportExportTest {
         assertThatThrownBy(() -> PandoDriver.export(url, file)).hasMessageContaining("already exists");
         assertThat(run(url("second", "import=" + file), "SELECT count(*) FROM notes"))
                 .isEqualTo("3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"export.db-wal", "export.db-journal"})
+    void exportIsRefusedBesideTheLeftoverOfAnotherDatabase(String name) throws IOException, SQLException {
+        String url = url("data", "import=" + old);
+        run(url, "SELECT 1");
+        Path leftover = Files.writeString(dir.resolve(name), "pages");
+
+        assertThatThrownBy(() -> PandoDriver.export(url, dir.resolve("export.db")))
+                .hasMessageContaining(leftover.toString());
+
+        assertThat(dir.resolve("export.db")).doesNotExist();
+        assertThat(leftover).hasContent("pages");
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -55,6 +56,24 @@ public final class NewFile {
                 e.addSuppressed(notDeleted);
             }
             throw e;
+        }
+    }
+
+    /**
+     * Checks the name of a new SQLite file. SQLite would apply the log of an earlier database of that name to it.
+     *
+     * @throws FileAlreadyExistsException if such a log exists
+     */
+    public static void requireNoSqliteLog(Path file) throws FileAlreadyExistsException {
+        for (String suffix : List.of("-wal", "-journal")) {
+            Path log = file.resolveSibling(file.getFileName() + suffix);
+            if (Files.exists(log)) {
+                throw new FileAlreadyExistsException(
+                        log.toString(),
+                        null,
+                        "SQLite would apply this log of another database to the export. Choose another name, or move"
+                                + " the log to its database.");
+            }
         }
     }
 

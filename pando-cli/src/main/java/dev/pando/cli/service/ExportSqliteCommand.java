@@ -2,6 +2,7 @@ package dev.pando.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Consistency;
+import dev.pando.backup.NewFile;
 import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
@@ -44,6 +45,7 @@ public final class ExportSqliteCommand extends ServiceCommand {
     }
 
     private long download(RemoteService service, OutputStream out) throws IOException {
+        NewFile.requireNoSqliteLog(file);
         long bytes = 0;
         JsonNode page = service.browse(Browse.file(""), consistency);
         while (true) {

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.store;
 
+import dev.pando.backup.NewFile;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.storage.permissions.PrivateFiles;
 import java.io.File;
@@ -58,6 +59,7 @@ public final class PlainFiles {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString(), null, "the file already exists");
         }
+        NewFile.requireNoSqliteLog(target);
         Path scratch = Files.createTempDirectory(target.toAbsolutePath().getParent(), "pando-export-");
         try {
             Path file = PrivateFiles.createFile(scratch.resolve(DatabaseFiles.DATA)); // SQLite keeps its mode
