@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.jdbc.internal.member.DriverUrl;
+import dev.pando.jdbc.internal.member.EmbeddedMember;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +19,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorCompletionService;
@@ -196,6 +199,39 @@ final class WrongStartTest {
         for (String trial : List.of("portless", "listening")) {
             assertThatThrownBy(() -> run(url(trial, join))).hasMessageContaining("join with an empty directory");
         }
+    }
+
+    @Test
+    void aTrialDirectoryDoesNotServeWhileTheClusterThatItIsToJoinIsDown() throws SQLException {
+        String address = ports.address();
+        runAndStop("portless", "", "CREATE TABLE notes (text)");
+        runAndStop("listening", "found=true&listen=" + address, "CREATE TABLE notes (text)");
+        String join = "listen=" + address + "&join=" + ports.address();
+
+        for (String trial : List.of("portless", "listening")) {
+            assertThatThrownBy(() -> run(url(trial, join))).hasMessageContaining("join with an empty directory");
+        }
+
+        assertThat(run(url("listening", join + "," + address), "SELECT count(*) FROM notes"))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void aRunningApplicationDoesNotStartAgainFromADirectoryThatHasVanished() throws IOException, SQLException {
+        String url = url("data", "");
+        run(url, "CREATE TABLE notes (text)", "INSERT INTO notes VALUES ('a')");
+        Member member =
+                EmbeddedMember.of(DriverUrl.parse(url, new Properties())).member();
+        member.close(); // as after a failure of its disk
+        Files.move(dir.resolve("data"), dir.resolve("moved"));
+
+        assertThatThrownBy(() -> run(url)).hasMessageContaining("no longer has");
+
+        Files.move(dir.resolve("moved"), dir.resolve("data"));
+        assertThat(run(url, READ)).isEqualTo("a");
+        PandoDriver.stop(url);
+        Files.move(dir.resolve("data"), dir.resolve("moved"));
+        assertThat(run(url, "SELECT count(*) FROM sqlite_schema")).isEqualTo("0");
     }
 
     @Test

@@ -542,6 +542,9 @@ public final class MemberBootstrap {
                 hints,
                 resources.incarnation(),
                 config.electionTimeoutNanos());
+        if (options.peers().isEmpty() && !hints.isEmpty() && hasAlwaysBeenAlone(node, resources, identity)) {
+            check.requireOwnAddressAmongHints();
+        }
         Runnable unlessDuplicate;
         if (former != null) {
             unlessDuplicate = () ->
@@ -555,6 +558,15 @@ public final class MemberBootstrap {
             return unlessDuplicate;
         }
         return () -> FirstStartCheck.run(node, resources, identity.ancestry(), unlessDuplicate);
+    }
+
+    /** A restored log also holds the members of the backup's cluster, so the identity decides for it. */
+    private static boolean hasAlwaysBeenAlone(RaftNode node, NodeResources resources, Identity identity) {
+        StoredLog stored = resources.store().recoveredLog();
+        boolean knowsNoOther = stored.snapshot().removed().isEmpty()
+                && stored.configurations().stream()
+                        .allMatch(at -> at.configuration().servers().size() == 1);
+        return node.configuration().servers().size() == 1 && (knowsNoOther || identity.isLoneSeed());
     }
 
     /** With a list of peers, a restored cluster or a clone is exempt, because those peers may still run its source. */

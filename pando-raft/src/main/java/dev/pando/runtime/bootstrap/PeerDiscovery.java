@@ -334,6 +334,12 @@ public final class PeerDiscovery {
                     + " option that names the file."));
             return;
         }
+        if (overlap != null && overlap.mayBeTrial(status) && !areAllEmptyOrIn(status)) {
+            unrelated.put(
+                    source,
+                    source + " has the data of a cluster of one, which grows once all other peers run without data.");
+            return;
+        }
         log.info("This member has no data, and joins cluster {} through {}.", status.cluster(), source);
         Set<String> via = new LinkedHashSet<>(List.of(source));
         via.addAll(others);
@@ -353,13 +359,15 @@ public final class PeerDiscovery {
                 .collect(Collectors.toSet());
     }
 
+    private boolean areAllEmptyOrIn(Packet.StatusReply status) {
+        Set<String> holders = holdersOf(status);
+        return others.stream().allMatch(peer -> holders.contains(peer) || !obstacles.containsKey(peer));
+    }
+
     /** Stays out of a cluster. The start fails once no listed peer can lead to the right cluster any more. */
     private void avoid(String source, Packet.StatusReply status, String explanation) {
         unrelated.put(source, explanation);
-        Set<String> holders = holdersOf(status);
-        boolean haveAllResponded =
-                others.stream().allMatch(peer -> holders.contains(peer) || !obstacles.containsKey(peer));
-        if (haveAllResponded && hasListened) {
+        if (areAllEmptyOrIn(status) && hasListened) {
             refuse(new StartException("The member at " + address + " has no data, and did not start. " + explanation));
         }
     }

@@ -33,6 +33,16 @@ record PeerOverlap(List<String> peers, String address) {
         return common > 1 || !isListed || hasOneVoter(status);
     }
 
+    /**
+     * Returns whether a cluster has one member, and began without this list, as a trial does. No start has then checked
+     * that the other peers are empty, and one of them may have the data that the list means.
+     */
+    boolean mayBeTrial(Packet.StatusReply status) {
+        return status.members().size() == 1
+                && ClusterOrigins.hasStartedEmpty(status.cluster())
+                && !ClusterOrigins.wasBootstrappedBy(status.cluster(), peers);
+    }
+
     private boolean hasBootstrapped(ClusterId cluster, Descent descent) {
         return Stream.concat(Stream.of(cluster), descent.predecessors().stream())
                 .anyMatch(id -> ClusterOrigins.wasBootstrappedBy(id, peers));

@@ -15,12 +15,16 @@ import java.util.function.Consumer;
  * <p>It first probes the previous address. If the same member is running there, this data directory is a copy, and two
  * processes voting under one id could elect two leaders. It then probes the hints: the addresses of other members that
  * this member was started with. If a different cluster responds, the member was started with the wrong data directory.
+ * The same holds if the member is to join, although it has created a cluster that has no other member.
  *
  * <p>Runs on the node's event loop.
  */
 public final class DuplicateMemberCheck {
     /** The number of probes, spread over one election timeout, sent to a process that is still starting. */
     private static final int ATTEMPTS = 10;
+
+    private static final String REMEDY = "To give up this data and enter the other cluster, join with an empty"
+            + " directory. To keep this data, remove the other cluster's addresses from the options.";
 
     private final EventLoop loop;
     private final Transport transport;
@@ -33,6 +37,9 @@ public final class DuplicateMemberCheck {
 
     /** The number of hint addresses whose probe has not finished. */
     private int pendingHints;
+
+    /** Whether the check fails unless a hint address turns out to be this member's own. */
+    private boolean mustBeAmongHints;
 
     /**
      * @param address the member's previous address
@@ -53,6 +60,11 @@ public final class DuplicateMemberCheck {
         this.hints = hints;
         this.incarnation = incarnation;
         this.electionTimeoutNanos = electionTimeoutNanos;
+    }
+
+    /** States that the hints are those of a join, and that no other member can be at any of them. */
+    public void requireOwnAddressAmongHints() {
+        mustBeAmongHints = true;
     }
 
     /**
@@ -105,8 +117,13 @@ public final class DuplicateMemberCheck {
                     onConflict.accept(wrongCluster(hint, probe.detail()));
                     return; // pendingHints never reaches 0, so the check cannot succeed
                 }
+                if (probe.incarnation() != null) {
+                    mustBeAmongHints = false;
+                }
                 pendingHints--;
-                if (pendingHints == 0) {
+                if (pendingHints == 0 && mustBeAmongHints) {
+                    onConflict.accept(neverJoined());
+                } else if (pendingHints == 0) {
                     onSuccess.run();
                 }
             });
@@ -114,9 +131,13 @@ public final class DuplicateMemberCheck {
     }
 
     private InvalidDataException wrongCluster(String hint, String detail) {
-        return FailureCause.unusableData(
-                "The data directory belongs to member " + self.member() + " of cluster "
-                        + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
-                        + " To enter that cluster, join with an empty directory. To keep this data, remove that address from the options.");
+        return FailureCause.unusableData("The data directory belongs to member " + self.member() + " of cluster "
+                + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
+                + " Check which of the two has the data that you need. " + REMEDY);
+    }
+
+    private InvalidDataException neverJoined() {
+        return FailureCause.unusableData("The data directory belongs to member " + self.member() + ", which has created"
+                + " cluster " + self.cluster() + " and is its only member, but it is to join " + hints + ". " + REMEDY);
     }
 }

@@ -102,6 +102,30 @@ final class ReusedAddressTest {
         assertRefused(empty, "only in part");
     }
 
+    /** Returns a member that has bootstrapped alone, and now runs with a list of three peers. */
+    private SimulatedMachine listFormerSingleMember(SimulatedMachine single) {
+        single.tune(options -> options.peers(List.of(single.address())));
+        live.run(single);
+        cluster.runUntil(single::isReady, 60_000, "the single member is ready");
+        single.kill();
+        list(live.machines, List.of(single));
+        return single;
+    }
+
+    @Test
+    void aSingleMembersDataDoesNotSpreadUntilEveryPeerIsKnownToBeEmpty() {
+        SimulatedMachine trial = listFormerSingleMember(live.machines.get(0));
+        SimulatedMachine empty = live.machines.get(1);
+        live.run(trial);
+        live.run(empty);
+        cluster.runFor(60_000);
+        assertThat(live.hasData(empty)).isFalse();
+
+        live.run(live.machines.get(2));
+
+        cluster.runUntil(() -> live.machines.stream().allMatch(SimulatedMachine::isReady), 60_000, "all are ready");
+    }
+
     @Test
     void aLongerListJoinsTheCluster() {
         live.runAllUntilFormed();

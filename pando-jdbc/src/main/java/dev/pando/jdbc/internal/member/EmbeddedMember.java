@@ -22,6 +22,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The member of one data directory. The first connection starts it, and later ones share it. Thread-safe.
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * ends with that member running, which loses nothing.
  */
 public final class EmbeddedMember {
+    private static final Logger log = LoggerFactory.getLogger(EmbeddedMember.class);
+
     /** How long the JVM's shutdown waits for a pool to close its connections. */
     private static final Duration POOL_TIMEOUT = Duration.ofSeconds(10);
 
@@ -49,6 +53,9 @@ public final class EmbeddedMember {
 
     /** The member that the JVM's shutdown has stopped; null if there is none. Guarded. */
     private @Nullable Running stoppedAtExit;
+
+    /** Whether a member has run here since the application last stopped one, so that its data must exist. Guarded. */
+    private boolean expectsData;
 
     /** Counts the connections that were opened. Changed under the mutex. */
     private final AtomicLong connects = new AtomicLong();
@@ -161,7 +168,16 @@ public final class EmbeddedMember {
                     url.directory() + " is a file, but the URL must name a data directory. To start from a SQLite file,"
                             + " add the option import.");
         }
-        stop();
+        stopMember();
+        boolean hasData = MemberOptions.holdsMember(url.directory());
+        if (own == null && expectsData && !hasData) {
+            throw new IllegalStateException("The directory " + url.directory() + " no longer has the data of the member"
+                    + " that ran in it. Check that its disk is mounted, and that it was not moved. To start without"
+                    + " that data, call PandoDriver.stop() first, or restart the application.");
+        }
+        if (!hasData) {
+            log.info("The directory {} has no data yet, so a new member starts in it.", url.directory());
+        }
         AtomicReference<@Nullable DriverStore> ofRun = new AtomicReference<>();
         Supplier<DriverStore> stores = () -> requireStore(ofRun.get());
         store = ofRun;
@@ -183,6 +199,7 @@ public final class EmbeddedMember {
             }
             Running started = new Running(url, own, member, database, hook);
             isOwned = own != null;
+            expectsData = true;
             stoppedAtExit = null;
             running = started;
             return started;
@@ -237,7 +254,7 @@ public final class EmbeddedMember {
                 return false;
             }
             Running last = running;
-            stop();
+            stopMember();
             stoppedAtExit = last;
             return true;
         } finally {
@@ -259,6 +276,16 @@ public final class EmbeddedMember {
     public void stop() {
         mutex.lock();
         try {
+            expectsData = false;
+            stopMember();
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /** Called under the mutex. */
+    private void stopMember() {
+        try {
             Running stopped = running;
             if (stopped != null) {
                 removeHook(stopped.shutdownHook);
@@ -267,7 +294,6 @@ public final class EmbeddedMember {
             }
         } finally {
             running = null;
-            mutex.unlock();
         }
     }
 
