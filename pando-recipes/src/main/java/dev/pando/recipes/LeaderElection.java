@@ -78,7 +78,7 @@ public final class LeaderElection {
      *     A leader renews after each third of the lease, and at least once a minute
      * @param listener notified when the candidate is elected or deposed
      * @param executor calls the listener. It should use its own threads, because running the listener inline delays
-     *     this candidate's next steps. If it rejects a task, that notification is lost
+     *     this candidate's next steps. If it rejects a task, one of Pando's threads makes that call
      * @throws dev.pando.EntryTooLargeException if the names exceed {@link RaftOptions#maxEntryBytes}
      */
     public Candidacy run(

@@ -84,9 +84,9 @@ public final class ReplicatedMap {
      * Returns options that register a map, with a watch for the changes that this member applies.
      *
      * @param executor calls the watch, in order and one call at a time, even if it has several threads. Notifications
-     *     queue up behind a slow watch (see {@link MapWatch#replaced}), and are lost if the executor rejects them.
-     *     An executor that runs the watch
-     *     inline, on the member's thread, blocks all of the member's state machines during the call
+     *     queue up behind a slow watch (see {@link MapWatch#replaced}). If the executor rejects a task, one of Pando's
+     *     threads makes that call. An executor that runs the watch inline, on the member's thread, blocks all of the
+     *     member's state machines during the call
      */
     public static RaftOptions register(RaftOptions options, String name, MapWatch watch, Executor executor) {
         MapWatch dispatched = new WatchOnExecutor(name, required(watch, "watch"), required(executor, "executor"));

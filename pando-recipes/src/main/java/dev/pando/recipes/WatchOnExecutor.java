@@ -26,7 +26,7 @@ final class WatchOnExecutor implements MapWatch {
     private final AtomicLong freeBytes;
     private final AtomicLong queuedBytes = new AtomicLong();
 
-    /** Completes when the call that replaces the dropped changes begins, or is lost. */
+    /** Completes when the call that replaces the dropped changes begins. */
     private volatile CompletableFuture<Void> overflow = CompletableFuture.completedFuture(null);
 
     WatchOnExecutor(String mapName, MapWatch watch, Executor executor) {
@@ -62,12 +62,11 @@ final class WatchOnExecutor implements MapWatch {
                 queuedBytes);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         overflow = ended;
-        dispatch(
-                () -> {
-                    ended.complete(null);
-                    watch.replaced();
-                },
-                () -> ended.complete(null));
+        ListenerQueue.Call call = calls.add(() -> {
+            ended.complete(null);
+            watch.replaced();
+        });
+        calls.dispatch(call);
     }
 
     private void count(long bytes) {

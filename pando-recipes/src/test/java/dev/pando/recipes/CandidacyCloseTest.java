@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,18 @@ final class CandidacyCloseTest {
         client.close();
         assertThat(leader()).isEqualTo("vacant");
         assertThat(candidacy.trouble()).isEmpty();
+    }
+
+    @Test
+    void leaderIsDeposedBeforeTheReleaseAlthoughItsExecutorIsShutDown() throws InterruptedException {
+        Candidacy candidacy = elected();
+        oneThread.shutdown();
+        assertThat(oneThread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+
+        candidacy.close();
+
+        assertThat(events).containsExactly("deposed while ann");
+        assertThat(leader()).isEqualTo("vacant");
     }
 
     @Test

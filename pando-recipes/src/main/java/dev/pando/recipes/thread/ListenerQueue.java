@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each call gets its own executor task, so a single-threaded executor keeps the order between these calls and its
  * other tasks. A task that finds an earlier call running leaves its own call to that thread and does not block.
+ *
+ * <p>If the executor rejects a task, one of the {@link RecipeThreads} makes the call. A lost call would leave a deposed
+ * leader working, or a cache outdated.
  */
 public final class ListenerQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerQueue.class);
@@ -43,7 +46,7 @@ public final class ListenerQueue {
 
     /**
      * @param isOpening whether later calls make no sense without this one
-     * @param done completes when the call has returned, has thrown, or was lost because the executor rejected it
+     * @param done completes when the call has returned or thrown
      */
     public record Call(long number, boolean isOpening, Runnable action, CompletableFuture<Void> done) {}
 
@@ -90,7 +93,7 @@ public final class ListenerQueue {
     /** Passes an added call to the executor, which may run it inline. */
     public void dispatch(Call call) {
         try {
-            executor.execute(() -> runThrough(call.number()));
+            executor.execute(() -> onAccepted(call));
         } catch (Throwable e) {
             onRejected(call, e);
         }
@@ -105,10 +108,17 @@ public final class ListenerQueue {
         }
     }
 
+    private void onAccepted(Call call) {
+        synchronized (this) {
+            isRejecting = false;
+        }
+        runThrough(call.number());
+    }
+
     private void onRejected(Call call, Throwable rejection) {
         boolean isFirst;
         synchronized (this) {
-            if (isCalling || !calls.removeLastOccurrence(call)) {
+            if (isCalling) {
                 lastDue = Math.max(lastDue, call.number()); // the thread of an earlier call makes this one too
                 return;
             }
@@ -117,12 +127,16 @@ public final class ListenerQueue {
         }
         if (isFirst) {
             LOG.warn(
-                    "The executor of {} rejected a task. Notifications are lost until it accepts tasks again.",
+                    "The executor of {} rejected a task. Pando's threads make the calls until it accepts tasks again.",
                     listenerName,
                     rejection);
         }
         onFailure.accept(rejection);
-        call.done().complete(null);
+        try {
+            RecipeThreads.OF_PROCESS.execute(() -> runThrough(call.number()));
+        } catch (OutOfMemoryError e) {
+            onFailure.accept(e); // no thread can be started, so the call stays queued until the next one is made
+        }
     }
 
     /** Returns whether the current thread is inside a call to the listener. */
@@ -152,7 +166,6 @@ public final class ListenerQueue {
                 return;
             }
             isCalling = true;
-            isRejecting = false;
             thread = Thread.currentThread();
         }
         for (Call call = next(); call != null; call = next()) {

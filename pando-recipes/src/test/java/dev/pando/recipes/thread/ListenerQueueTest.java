@@ -20,7 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,24 +68,33 @@ final class ListenerQueueTest {
     }
 
     @Test
-    void aRejectionOrAnErrorAffectsOnlyItsOwnCall() {
+    void aRejectedCallIsStillMadeInOrder() {
         RuntimeException rejection = new RejectedExecutionException("The executor is full.");
-        Error error = new StackOverflowError("The listener recursed.");
-        AtomicBoolean isFull = new AtomicBoolean(true);
         ListenerQueue queue = queue(task -> {
-            if (isFull.getAndSet(false)) {
+            if (!tasks.isEmpty()) {
                 throw rejection;
             }
-            task.run();
+            tasks.add(task);
         });
-        assertThat(call(queue, () -> events.add("lost"))).isCompleted();
+
+        queue.dispatch(queue.add(() -> events.add("accepted")));
+        call(queue, () -> events.add("rejected")).join();
+
+        assertThat(events).containsExactly("accepted", "rejected");
+        assertThat(failures).containsExactly(rejection);
+    }
+
+    @Test
+    void anErrorAffectsOnlyItsOwnCall() {
+        Error error = new StackOverflowError("The listener recursed.");
+        ListenerQueue queue = queue(Runnable::run);
         assertThat(call(queue, () -> {
                     throw error;
                 }))
                 .isCompleted();
         assertThat(call(queue, () -> events.add("delivered"))).isCompleted();
         assertThat(events).containsExactly("delivered");
-        assertThat(failures).containsExactly(rejection, error);
+        assertThat(failures).containsExactly(error);
     }
 
     @ParameterizedTest
