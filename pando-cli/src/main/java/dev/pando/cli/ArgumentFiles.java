@@ -49,7 +49,8 @@ final class ArgumentFiles {
 
     /**
      * Like {@link #expand}, but rejects a file that does not start with an option. In {@code put KEY @FILE}, other
-     * tools read the value from the file, and splitting it into words would store only a part of it.
+     * tools read the value from the file, and splitting it into words would store only a part of it. Also rejects a
+     * leading {@code @@}, which in a key or value would lose a character.
      */
     static String[] expandOptions(String storeCommand, String... arguments) throws IOException {
         return new ArgumentFiles(storeCommand).addAll(arguments);
@@ -57,6 +58,10 @@ final class ArgumentFiles {
 
     private String[] addAll(String[] arguments) throws IOException {
         for (String argument : arguments) {
+            if (storeCommand != null && argument.startsWith("@@")) {
+                throw new IOException("An argument starts with @@. Write -- before a key or value that starts with @,"
+                        + " or attach an option's value, as in --map=@name.");
+            }
             included.clear();
             int first = expanded.size();
             add(argument);
@@ -73,8 +78,8 @@ final class ArgumentFiles {
 
     private void add(String word) throws IOException {
         if (word.equals("@" + PathConverter.STANDARD_STREAM)) {
-            throw new IOException("@-: arguments cannot be read from standard input. Give a file, or write @@- for"
-                    + " the text @-. `append` and `put` read their data from standard input with a plain -.");
+            throw new IOException("@-: arguments cannot be read from standard input. Give a file, or write " + escape()
+                    + ". `append` and `put` read their data from standard input with a plain -.");
         }
         boolean isEscaped = word.startsWith("@@");
         File file = word.length() > 1 && word.startsWith("@") && !isEscaped ? new File(word.substring(1)) : null;
@@ -102,11 +107,16 @@ final class ArgumentFiles {
         return bytes;
     }
 
-    private static IOException unusable(File file, String why, @Nullable IOException cause) {
+    private IOException unusable(File file, String why, @Nullable IOException cause) {
         return new IOException(
-                "the argument file " + file + " " + why
-                        + ". Check the name, or write @@ for an argument that starts with @.",
-                cause);
+                "the argument file " + file + " " + why + ". Check the name, or write " + escape() + ".", cause);
+    }
+
+    /** Returns what to write for an argument that is no file. */
+    private String escape() {
+        return storeCommand == null
+                ? "@@ for an argument that starts with @"
+                : "-- before a key or value that starts with @";
     }
 
     /** Uses the default character set unless the file is marked as Unicode, so that a path keeps its bytes. */

@@ -37,9 +37,7 @@ final class ListArguments {
         String[] arguments;
         try {
             Object command = commandOf(tree, typed);
-            arguments = command instanceof DataCommand
-                    ? expandBeforeData(tree, typed, command)
-                    : ArgumentFiles.expand(typed);
+            arguments = command instanceof DataCommand ? expandBeforeData(typed, command) : ArgumentFiles.expand(typed);
         } catch (IOException e) {
             tree.getErr().println("pando: " + e.getMessage());
             return ExitCode.USAGE.code();
@@ -60,15 +58,14 @@ final class ListArguments {
     }
 
     /** Keeps the words after {@code --} as they were typed, whichever files exist. */
-    private static String[] expandBeforeData(CommandLine tree, String[] typed, Object command) throws IOException {
+    private static String[] expandBeforeData(String[] typed, Object command) throws IOException {
         boolean isForChild = command instanceof HoldCommand; // a child's arguments need not be text
         String store = command instanceof QueueCommand ? "queue offer" : "put KEY";
         int end = (int)
                 Stream.of(typed).takeWhile(word -> !word.equals(END_OF_OPTIONS)).count();
         List<String> words = List.of(ProcessArguments.restore(isForChild ? end : typed.length, typed));
         String[] options = words.subList(0, end).toArray(String[]::new);
-        boolean isInShell = tree.getCommandName().isBlank(); // where scripts may take a value from an argument file
-        String[] expanded = isInShell ? ArgumentFiles.expand(options) : ArgumentFiles.expandOptions(store, options);
+        String[] expanded = ArgumentFiles.expandOptions(store, options);
         return Stream.concat(Stream.of(expanded), words.stream().skip(end)).toArray(String[]::new);
     }
 

@@ -160,16 +160,30 @@ final class MapCommandsTest {
     }
 
     @Test
-    void anArgumentFileSuppliesOptionsAndInTheShellAnyWords() throws Exception {
+    void anArgumentFileIsNotMistakenForAValueInTheShell() throws Exception {
+        Path file = Files.writeString(folder.resolve("value"), "pass#word");
+        cli.in(("put from-file '@" + file + "'\n").getBytes(UTF_8));
+
+        assertThat(run("shell")).isEqualTo(2);
+
+        assertThat(map.get("from-file")).isEmpty();
+    }
+
+    @Test
+    void aValueThatStartsWithTwoAtSignsIsNotShortened() {
+        assertThat(run("put", "hunk", "@@ -1 +1 @@")).isEqualTo(2);
+
+        assertThat(cli.err()).hasLineCount(1).contains("Write -- before");
+        assertThat(map.get("hunk")).isEmpty();
+    }
+
+    @Test
+    void anArgumentFileSuppliesOptions() throws Exception {
         Path options = Files.writeString(folder.resolve("options"), "# cluster\n--via " + member.address());
-        Path word = Files.writeString(folder.resolve("word"), "w");
 
         assertThat(cli.run("put", "with-options", "v", "@" + options)).isZero();
-        cli.in(("put in-shell '@" + word + "'\n").getBytes(UTF_8));
-        output("shell");
 
         assertThat(stored("with-options")).asString(UTF_8).isEqualTo("v");
-        assertThat(stored("in-shell")).asString(UTF_8).isEqualTo("w");
     }
 
     @ParameterizedTest
