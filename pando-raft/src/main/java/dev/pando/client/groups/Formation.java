@@ -197,6 +197,7 @@ record Formation(Census census) {
         if (host.details().isEstablished()) {
             throw host.lineage().notMerged(anchor.lineage(), Lineage.ESTABLISHED);
         }
+        host.lineage().checkIsNotRebuilt(anchor.lineage());
     }
 
     /** Returns the failure that makes the caller take a new census and try again. */

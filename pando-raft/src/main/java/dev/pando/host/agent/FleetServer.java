@@ -203,7 +203,10 @@ final class FleetServer {
         MetadataGroup group = local.metadata();
         requireFleet(merge.fleet());
         return group.read()
-                .thenAccept(state -> state.checkMayDissolveInto(merge.command().into()))
+                .thenAccept(state -> {
+                    state.checkMayDissolveInto(merge.command().into());
+                    state.lineage().checkIsNotRebuilt(merge.command().into());
+                })
                 .thenCompose(checked -> group.submit(merge.command()))
                 .thenCompose(done -> group.read());
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.GroupListing;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
+import dev.pando.client.groups.FleetClient;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.Progress;
@@ -101,6 +102,31 @@ final class FleetFormationTest {
                 .hasMessageContaining("both have a group 'a'");
         fleet.runFor(3_000);
         assertThat(fleet.holders("a")).hasSize(6);
+    }
+
+    /** The hosts that the rebuild has given up may return with groups, and would follow it into the other fleet. */
+    @Test
+    void rebuiltFleetWithoutGroupsMergesOnlyOnRequest() {
+        FleetScenario fleet = FleetScenario.standalone(6, /* seed= */ 1);
+        List<SimulatedHost> first = fleet.hosts().subList(0, 3);
+        SimulatedHost survivor = fleet.host(2);
+        fleet.await(fleet.callerOf(first).client().enrol(List.of(), /* excusesDead= */ false));
+        fleet.runFor(10_000); // all three become voters of the metadata group
+        fleet.group(METADATA).setStanding(GroupHistory.Standing.DELETED);
+        fleet.host(0).crash();
+        fleet.host(1).crash();
+        fleet.runFor(10_000);
+        FleetClient operator = fleet.callerOf(List.of(survivor)).client();
+        fleet.await(operator.rebuild());
+        fleet.await(operator.repairs().removeHost(fleet.host(0).address()));
+        fleet.await(operator.repairs().removeHost(fleet.host(1).address()));
+        assertDone(fleet.await(ensure(fleet, /* firstHost= */ 3, "b")));
+
+        assertThat(fleet.failureOf(ensure(fleet, /* firstHost= */ 2, "b")))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContainingAll("one was rebuilt", "pando groups merge");
+        fleet.await(fleet.callerOf(List.of(fleet.host(3))).client().repairs().merge(survivor.address()));
+        assertDone(fleet.await(ensure(fleet, /* firstHost= */ 2, "b")));
     }
 
     /** Creates a group unless it exists, through a caller that knows three consecutive hosts. */

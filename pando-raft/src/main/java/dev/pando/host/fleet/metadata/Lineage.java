@@ -39,6 +39,11 @@ public record Lineage(
         return !successor.equals(ClusterId.UNKNOWN);
     }
 
+    /** Returns whether a rebuild created this fleet, so that it has a predecessor that it has not absorbed. */
+    boolean isRebuilt() {
+        return !merged.containsAll(predecessors);
+    }
+
     Lineage dissolvedInto(ClusterId other) {
         return new Lineage(id, /* isDeclared= */ false, other, merged, predecessors);
     }
@@ -79,6 +84,17 @@ public record Lineage(
             String reason = shared.map(name -> "both have a group '" + name + "'")
                     .orElse("one was started with a list of peers");
             throw notMerged(into, reason);
+        }
+    }
+
+    /**
+     * Rejects an automatic merge of a rebuilt fleet. Even if it has no groups, its lost hosts may return with some, and
+     * would follow it into the other fleet. The state machine does not make this check, because replicas of an earlier
+     * release would not.
+     */
+    public void checkIsNotRebuilt(Lineage into) {
+        if (isRebuilt() && !isDissolved()) {
+            throw notMerged(into, "one was rebuilt, and its lost hosts may return with groups");
         }
     }
 

@@ -182,10 +182,9 @@ public record Metadata(
 
     /** Returns whether the fleet has groups and has finished forming, so that it merges only on request. */
     public boolean isEstablished() {
-        // A predecessor that was not merged is one that this fleet was rebuilt from.
-        boolean isRebuilt = !lineage.merged().containsAll(lineage.predecessors());
         boolean hasCreatedGroups = allGroups().anyMatch(group -> lineage.hasIssued(group.cluster()));
-        boolean hasFormed = isRebuilt || hasCreatedGroups || whyIncomplete().isEmpty();
+        boolean hasFormed =
+                lineage.isRebuilt() || hasCreatedGroups || whyIncomplete().isEmpty();
         return !groups.isEmpty() && hasFormed;
     }
 
