@@ -14,6 +14,7 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.SpringProperties;
 
@@ -93,6 +94,12 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
      * data, so an unmounted disk cannot create a new cluster.
      */
     private Member start() {
+        if (properties.found() && !properties.join().isEmpty()) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "pando.found",
+                    true,
+                    "pando.found creates a cluster, and pando.join names an existing one. Remove one of the two.");
+        }
         if (driver != null) {
             return driver.start(options, properties, isListenSet);
         }

@@ -23,7 +23,7 @@ import org.springframework.util.unit.DataSize;
  * @param join Addresses of cluster members to join through, each as HOST:PORT. One reachable member is enough. If the
  *     data directory already holds a member, that member is resumed.
  * @param found Whether to bootstrap a new cluster if the data directory is empty; otherwise the member in it is
- *     resumed. Set this only for the first start of the first member. Takes precedence over join.
+ *     resumed. Set this only for the first start of the first member. Cannot be combined with join.
  * @param tls Certificates for mutual authentication and encryption between members. Without them, and without insecure,
  *     the member is reachable only from its own host.
  * @param insecure Whether to allow non-loopback addresses without TLS. Anyone who can reach the port has full access.

@@ -85,6 +85,15 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void foundWithJoinCreatesNoSecondCluster() {
+        application()
+                .withPropertyValues("pando.found=true", "pando.join=127.0.0.1:0")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("Remove one of the two"));
+
+        assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
     void aWitnessCannotBootstrap() {
         application()
                 .withPropertyValues("pando.witness=true", "pando.found=true")
