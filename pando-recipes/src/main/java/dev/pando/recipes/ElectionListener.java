@@ -13,10 +13,8 @@ public interface ElectionListener {
      * Called when the candidate is elected. It leads until {@link #deposed} is called or {@link Candidacy#isElected}
      * returns false. The latter may happen first, and even before this call if the executor is slow.
      *
-     * @param token a fencing token, higher than that of every earlier leader. After a restore from a backup, that holds
-     *     only if the restore {@linkplain dev.pando.RaftOptions#restore(String, java.nio.file.Path, long) advanced the
-     *     index}. Pass the token with every action taken as the leader, and make the receiver reject tokens lower than
-     *     the highest that it has seen
+     * @param token a fencing token, higher than that of every earlier leader. Pass the token with every action taken as
+     *     the leader, and make the receiver reject tokens lower than the highest that it has seen
      */
     void elected(long token);
 

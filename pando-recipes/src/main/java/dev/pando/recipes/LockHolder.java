@@ -11,8 +11,7 @@ import java.io.IOException;
  *
  * @param owner the label that the holder supplied
  * @param token the fencing token of this acquisition: at least 1, and higher than that of every earlier holder of
- *     the lock. After a restore from a backup, that holds only if the restore
- *     {@linkplain dev.pando.RaftOptions#restore(String, java.nio.file.Path, long) advanced the index}
+ *     the lock
  * @param expiresAtMs when the lease ends, in replicated time
  * @apiNote Application API.
  * @since 0.1
