@@ -1,6 +1,7 @@
 package dev.pando.runtime.divergence;
 
 import dev.pando.internal.evolution.FieldSums;
+import java.util.Arrays;
 
 /**
  * Members detect diverged state machines by comparing checksums of the commands' results. A checkpoint holds the sums
@@ -34,6 +35,15 @@ record Checkpoint(long index, long result, long sum, long[] fields, int rank) {
     /** Returns these sums as those of a snapshot, which may end after this command. */
     Checkpoint asOriginAt(long snapshotIndex) {
         return new Checkpoint(snapshotIndex, 0, sum, fields, 0);
+    }
+
+    /** Returns this checkpoint as it would be if its instance had started with other sums than 0. */
+    Checkpoint plus(Checkpoint offset) {
+        long[] total = Arrays.copyOf(fields, Math.max(fields.length, offset.fields.length));
+        for (int position = 0; position < offset.fields.length; position++) {
+            total[position] += offset.fields[position];
+        }
+        return new Checkpoint(index, result, sum + offset.sum, total, rank);
     }
 
     int heapBytes() {

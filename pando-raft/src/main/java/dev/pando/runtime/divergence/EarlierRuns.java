@@ -52,11 +52,17 @@ final class EarlierRuns {
             return List.of();
         }
         sentTo.add(member);
-        return own.report().toPackets(recorder.machine() + SUFFIX, 0, /* isFromStart= */ true, /* isHidden= */ false);
+        String name = recorder.machine() + SUFFIX;
+        long instance = own.lastIndex(); // tells the receiver where the earlier runs end
+        return recorder.reportToSend(own).toPackets(name, instance, /* isFromStart= */ true, /* isHidden= */ false);
     }
 
     void receive(MemberId from, Packet.Checksums packet) {
-        received.computeIfAbsent(from, member -> new PeerComparison(0)).receive(ChecksumReport.of(packet));
+        if (packet.isFromStart()) {
+            received.remove(from); // the sender may have restarted, and then has other sums
+        }
+        received.computeIfAbsent(from, member -> new PeerComparison(packet.instance()))
+                .receive(ChecksumReport.of(packet));
     }
 
     void forgetReceived() {
@@ -79,7 +85,8 @@ final class EarlierRuns {
     @Nullable String contradiction() {
         for (Map.Entry<MemberId, PeerComparison> record : received.entrySet()) {
             Mismatch mismatch = record.getValue().firstMismatch();
-            if (mismatch != null && mismatch.toIndex() > recorder.ownIndex()) {
+            long recordedIndex = record.getValue().peerInstance(); // a difference in later commands raises the alarm
+            if (mismatch != null && mismatch.toIndex() > recorder.ownIndex() && mismatch.fromIndex() <= recordedIndex) {
                 return "It has changed " + mismatch.describe() + ", which member "
                         + record.getKey().brief() + " recorded before its restart.";
             }

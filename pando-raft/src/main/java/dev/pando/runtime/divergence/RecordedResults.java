@@ -30,16 +30,32 @@ record RecordedResults(long term, long checkedIndex, List<Checkpoint> origins, C
 
     /** Returns a comparison with a replay from a snapshot; null if this record has no results to compare it with. */
     @Nullable PeerComparison compareFrom(long snapshotIndex) {
-        Checkpoint origin = origins.stream()
-                .filter(each -> each.index() == snapshotIndex)
-                .findAny()
-                .orElse(null);
+        Checkpoint origin = originAt(snapshotIndex);
         if (origin == null || lastIndex() <= snapshotIndex) {
             return null;
         }
         PeerComparison comparison = PeerComparison.startingAt(origin);
         comparison.receive(report);
         return comparison;
+    }
+
+    /** Returns the results up to a snapshot; null if this record has none, or does not know the sums at it. */
+    @Nullable CoveredResults coveredBy(long snapshotIndex) {
+        Checkpoint origin = originAt(snapshotIndex);
+        List<Checkpoint> covered = report.checkpoints().stream()
+                .filter(checkpoint -> checkpoint.index() <= snapshotIndex)
+                .toList();
+        if (origin == null || covered.isEmpty()) {
+            return null;
+        }
+        return new CoveredResults(new ChecksumReport(report.keys(), covered), origin);
+    }
+
+    private @Nullable Checkpoint originAt(long snapshotIndex) {
+        return origins.stream()
+                .filter(each -> each.index() == snapshotIndex)
+                .findAny()
+                .orElse(null);
     }
 
     /** Returns a record with fewer checkpoints, which cover the same commands. */

@@ -35,6 +35,18 @@ public final class ResultRecorder {
     /** Compares the current instance with {@link #earlier}; null once it has passed the end of that record. */
     private @Nullable PeerComparison replay;
 
+    /** The part of {@link #earlier} that the current instance's snapshot covers; null if there is none. */
+    private @Nullable CoveredResults covered;
+
+    /** The current instance's checksums, once they are stored. */
+    private @Nullable ResultChecksums current;
+
+    /** What the file adds to the instance's sums, so that they continue those of the covered results. */
+    private Checkpoint offset = Checkpoint.ORIGIN;
+
+    /** The number of fields that the instance had when the file was replaced. Further keys are of covered results. */
+    private int storedFieldCount;
+
     /** The current instance's sums at the current snapshot, and at the one that is being taken. */
     private final List<Checkpoint> origins = new ArrayList<>();
 
@@ -70,6 +82,7 @@ public final class ResultRecorder {
             int heapBytes = isHosted ? ResultChecksums.FEW_BYTES : ResultChecksums.RECENT_BYTES;
             earlier = stored == null ? null : stored.thinnedTo(heapBytes);
             checkedIndex = stored == null ? 0 : stored.lastCheckedIndex();
+            term = stored == null ? 0 : stored.term();
         } catch (IOException e) {
             warn(e);
         }
@@ -82,6 +95,8 @@ public final class ResultRecorder {
         if (snapshotIndex >= skipIndex) {
             origins.add(Checkpoint.ORIGIN.asOriginAt(snapshotIndex));
         }
+        current = null;
+        covered = earlier == null ? null : earlier.coveredBy(snapshotIndex);
         replay = earlier == null ? null : earlier.compareFrom(snapshotIndex);
         if (earlier != null && replay != null) {
             recordedIndex = Math.max(recordedIndex, earlier.lastIndex());
@@ -124,7 +139,8 @@ public final class ResultRecorder {
         origins.removeIf(origin -> origin.index() != currentIndex || origin.index() == snapshotIndex);
         origins.add(checksums.history().last().asOriginAt(snapshotIndex));
         file.endAppending();
-        if (checksums.lastIndex() >= Math.max(1, recordedIndex)) {
+        boolean hasResults = checksums.lastIndex() > 0 || covered != null;
+        if (hasResults && checksums.lastIndex() >= recordedIndex) {
             write(checksums);
         }
     }
@@ -134,6 +150,7 @@ public final class ResultRecorder {
         skipIndex = requestIndex;
         origins.clear();
         file.endAppending();
+        covered = null;
         forgetEarlier();
     }
 
@@ -169,6 +186,7 @@ public final class ResultRecorder {
 
     /** Takes back this run's results, and the unchecked ones of an earlier run, because they are wrong. */
     void revert() {
+        current = null;
         if (earlier != null && earlier.lastCheckedIndex() < earlier.lastIndex()) {
             earlier = null;
             replay = null;
@@ -192,11 +210,12 @@ public final class ResultRecorder {
         }
         try {
             Checkpoint last = checksums.history().last();
-            if (file.canAppend(last)) {
-                file.append(term, last);
+            if (file.canAppend(last) && last.fields().length <= storedFieldCount) {
+                file.append(term, covered == null ? last : last.plus(offset));
             } else {
-                file.replace(cluster(), new RecordedResults(term, checkedIndex, origins, checksums.reportAfter(0)));
+                replaceFile(checksums);
             }
+            current = checksums;
             recordedIndex = last.index();
             if (resources.environment().memory().heap().members() > MAX_MEMBERS_WITH_OPEN_FILE) {
                 file.close();
@@ -206,6 +225,29 @@ public final class ResultRecorder {
             file.endAppending();
             warn(e);
         }
+    }
+
+    private void replaceFile(ResultChecksums checksums) throws IOException {
+        offset = covered == null
+                ? Checkpoint.ORIGIN
+                : covered.offsetFor(checksums.fields().keys());
+        storedFieldCount = checksums.history().last().fields().length;
+        List<Checkpoint> storedOrigins =
+                origins.stream().map(origin -> origin.plus(offset)).toList();
+        file.replace(cluster(), new RecordedResults(term, checkedIndex, storedOrigins, reportOf(checksums)));
+    }
+
+    private ChecksumReport reportOf(ResultChecksums checksums) {
+        ChecksumReport own = checksums.reportAfter(0);
+        return covered == null ? own : covered.followedBy(own);
+    }
+
+    /**
+     * Returns what to send of the earlier record. A member that has applied many later commands has forgotten most of
+     * that record's checkpoints, so this run's follow. One of those then covers the rest of the record.
+     */
+    ChecksumReport reportToSend(RecordedResults record) {
+        return isCheckOver && covered != null && current != null ? reportOf(current) : record.report();
     }
 
     /** Called when the member stops. */

@@ -56,10 +56,6 @@ final class ChangedReplayTest extends ReleasesScenario {
                 .isInstanceOf(MachineHaltedException.class);
     }
 
-    private static long appliedIndex(SimulatedMachine machine) {
-        return member(machine).status().machines().orElseThrow().appliedIndex();
-    }
-
     private static Path resultsFile(SimulatedMachine machine) {
         return ResultsFiles.of(machine).get(0);
     }

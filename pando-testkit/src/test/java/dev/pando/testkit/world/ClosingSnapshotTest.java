@@ -20,12 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A member that stops gracefully leaves no command for the next release to replay. */
 final class ClosingSnapshotTest extends ReleasesScenario {
 
-    private static long snapshotCount(SimulatedMachine machine) {
-        return machine.disk().files().keySet().stream()
-                .filter(file -> file.toString().endsWith(".snapshot"))
-                .count();
-    }
-
     private void payInBulk(SimulatedMachine via, int payments) {
         Stream<CompletableFuture<Long>> results =
                 Stream.generate(() -> SumMachine.on(via).submitAsync(100L)).limit(payments);

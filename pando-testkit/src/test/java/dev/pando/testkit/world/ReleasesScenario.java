@@ -94,6 +94,16 @@ abstract class ReleasesScenario {
         }
     }
 
+    static long appliedIndex(SimulatedMachine machine) {
+        return member(machine).status().machines().orElseThrow().appliedIndex();
+    }
+
+    static long snapshotCount(SimulatedMachine machine) {
+        return machine.disk().files().keySet().stream()
+                .filter(file -> file.toString().endsWith(".snapshot"))
+                .count();
+    }
+
     static MachineStatus status(SimulatedMachine machine) {
         return member(machine).status().machines().orElseThrow().details().get(0);
     }
