@@ -199,6 +199,11 @@ public final class DivergenceDetector {
         return isReplaying;
     }
 
+    /** Returns whether this member is replaying, or is joining and has yet to compare the commands that it has missed. */
+    public boolean isUnconfirmed() {
+        return isReplaying || (isComparing() && !node.configuration().isVoter(node.self()));
+    }
+
     /** Returns whether the comparison of this member's replay has ended in a dispute. */
     public boolean isContradicted() {
         return isReplaying && isConfirmed && isInDoubt();

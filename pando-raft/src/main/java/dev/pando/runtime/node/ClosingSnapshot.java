@@ -40,7 +40,7 @@ public final class ClosingSnapshot {
     private final LeaderRequests leader;
     private final DivergenceAlarm alarm;
 
-    /** Whether the results since a member's restart still wait for another voter's confirmation. */
+    /** Whether the results since a member's start still wait for another voter's confirmation. */
     private final Predicate<MemberId> isUnconfirmed;
 
     /** Null until the member closes. */

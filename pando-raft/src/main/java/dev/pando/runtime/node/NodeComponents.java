@@ -270,7 +270,7 @@ public final class NodeComponents {
         readiness =
                 new ReadinessCheck(node, lifecycle, health, writer, peers, poller, otherVoters, machines, divergence);
         closingSnapshot = new ClosingSnapshot(
-                node, machines, lifecycle, requests, alarm, member -> isReplaying(member, node.self()));
+                node, machines, lifecycle, requests, alarm, member -> isUnconfirmed(member, node.self()));
         stateRepair = machines == null ? null : new StateRepair(node, poller, machines, alarm);
         alarmRequests = new AlarmRequests(
                 node, peers, poller, health, requests, alarm, conflictAlarm, machines, () -> pushReport(node));
@@ -285,7 +285,7 @@ public final class NodeComponents {
         statusPublisher = new StatusPublisher(node, this, loops.notifier, resources.access());
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
-        BackupSnapshot backupSnapshot = new BackupSnapshot(node, machines, () -> isReplaying() || alarm.isDisputed());
+        BackupSnapshot backupSnapshot = new BackupSnapshot(node, machines, () -> isUnconfirmed() || alarm.isDisputed());
         exports = new ExportServer(
                 node, resources, repairCoordinator, dispatcher, compactor.backups(), backupSnapshot::take);
         packetRouter = new PacketRouter(node, resources, this);
@@ -309,6 +309,15 @@ public final class NodeComponents {
     /** See {@link DivergenceDetector#isReplaying}. Called by any thread. */
     boolean isReplaying() {
         return divergence != null && divergence.isReplaying();
+    }
+
+    /** Like {@link #isReplaying(MemberId, MemberId)}, but also covers this member's join. */
+    private boolean isUnconfirmed(MemberId member, MemberId self) {
+        return member.equals(self) ? isUnconfirmed() : isReplaying(member, self);
+    }
+
+    private boolean isUnconfirmed() {
+        return divergence != null && divergence.isUnconfirmed();
     }
 
     private boolean hasCaughtUpOnce() {

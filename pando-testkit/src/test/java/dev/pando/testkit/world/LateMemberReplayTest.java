@@ -113,4 +113,20 @@ final class LateMemberReplayTest extends ReleasesScenario {
 
         assertServe(List.of(first, joiner), 3_111);
     }
+
+    @Test
+    void memberThatIsClosedWhileItJoinsStillCopiesTheOldResults() {
+        SimulatedMachine first =
+                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        pay(first);
+        restart(first, newPrices);
+        long missedIndex = member(first).status().commitIndex();
+        SimulatedMachine joiner = beginJoin(first, newPrices);
+        cluster.runUntil(() -> appliedIndex(joiner) >= missedIndex, 10_000, "the missed command is applied");
+        cluster.runFor(60); // until it has applied its own addition
+
+        restart(joiner, newPrices);
+
+        assertServe(List.of(first, joiner), 110);
+    }
 }
