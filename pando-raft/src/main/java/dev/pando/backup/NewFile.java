@@ -15,6 +15,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
 
@@ -43,15 +44,22 @@ public final class NewFile {
         }
         Path part = file.resolveSibling(file.getFileName() + ".part");
         deleteIfFile(part); // what a killed process has left may be readable by other users
-        try {
-            T description = writeDurably(part, content);
+        Object created = null;
+        try (FileChannel channel = PrivateFiles.open(part, CREATE_NEW, WRITE)) {
+            created = identityOf(part);
+            T description = writeDurably(channel, content);
+            if (!isSameFile(part, created)) {
+                throw new IOException("Another process has begun to write " + file + ". Give each one its own file.");
+            }
             Files.move(part, file);
             new FileDisk()
                     .syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
             return description;
         } catch (IOException | RuntimeException e) {
             try {
-                deleteIfFile(part);
+                if (created != null && isSameFile(part, created)) {
+                    deleteIfFile(part);
+                }
             } catch (IOException notDeleted) {
                 e.addSuppressed(notDeleted);
             }
@@ -77,20 +85,29 @@ public final class NewFile {
         }
     }
 
+    /** A second writer takes the partial file for a leftover, and replaces it with its own. */
+    private static boolean isSameFile(Path part, Object identity) throws IOException {
+        return Files.exists(part) && identity.equals(identityOf(part));
+    }
+
+    /** Returns the file's inode, or its path on a file system that has none. */
+    private static Object identityOf(Path file) throws IOException {
+        Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        return Objects.requireNonNullElse(key, file);
+    }
+
     private static void deleteIfFile(Path path) throws IOException {
         if (Files.isRegularFile(path)) {
             Files.delete(path);
         }
     }
 
-    private static <T> T writeDurably(Path part, Content<T> content) throws IOException {
-        try (FileChannel channel = PrivateFiles.open(part, CREATE_NEW, WRITE);
-                OutputStream out = new BufferedOutputStream(syncingStreamTo(channel), BUFFER_BYTES)) {
-            T description = content.writeTo(out);
-            out.flush();
-            channel.force(true);
-            return description;
-        }
+    private static <T> T writeDurably(FileChannel channel, Content<T> content) throws IOException {
+        OutputStream out = new BufferedOutputStream(syncingStreamTo(channel), BUFFER_BYTES);
+        T description = content.writeTo(out);
+        out.flush();
+        channel.force(true);
+        return description;
     }
 
     private static OutputStream syncingStreamTo(FileChannel channel) {
