@@ -134,7 +134,9 @@ public final class BackupRestorer implements AutoCloseable {
 
     /** Returns the index before the new cluster's first entry. */
     private long lastIndex() {
-        return replay == null ? summary.lastIndex() : advance.lastSkipped(summary.lastIndex(), summary.lastTimeMs());
+        return replay == null
+                ? summary.lastIndex()
+                : advance.lastSkipped(summary.lastIndex(), summary.lastTerm(), summary.lastTimeMs());
     }
 
     private void copy(LogStore store) throws IOException {

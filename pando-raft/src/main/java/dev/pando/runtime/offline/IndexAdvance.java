@@ -69,7 +69,9 @@ final class IndexAdvance implements AutoCloseable {
         LogStore store = SurvivorLog.open(overlay);
         ReplaySource source = new ReplaySource(
                 ReplaySource.Purpose.RECOVERY, path.toString(), level, machines, () -> new StoredContentReader(store));
-        lastIndex = advance.lastSkipped(store.lastIndex(), store.recoveredLog().lastTimeMs());
+        long lastTerm = store.recoveredHardState().term();
+        lastIndex = advance.lastSkipped(
+                store.lastIndex(), lastTerm, store.recoveredLog().lastTimeMs());
         ReplayedDirectory replayed = survivor.replayed();
         replay = new BackupReplay(source, application, new MachineDirectories(replayed.disk(), replayed.group(), path));
         replay.run();

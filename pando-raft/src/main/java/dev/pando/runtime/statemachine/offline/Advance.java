@@ -19,6 +19,9 @@ public record Advance(long minIndexes, long nowMs) {
     /** The number of indexes or terms to skip if the data is already ahead of the clock. */
     private static final long SKIPPED_WITHOUT_CLOCK = 1_000_000_000;
 
+    /** A time in 2001. A higher term was chosen by an earlier restore or recovery, and tells when that happened. */
+    private static final long MIN_TIME_MICROS = 1_000_000_000_000_000L;
+
     public Advance {
         check(minIndexes);
     }
@@ -41,11 +44,19 @@ public record Advance(long minIndexes, long nowMs) {
     }
 
     /**
-     * Returns the last index to skip.
+     * Returns the last index to skip. A request may put the indexes of a restored cluster ahead of the clock. They then
+     * keep that lead, so that a second attempt from the same data still outruns the first.
      *
      * @param lastTimeMs the time of the last entry, which replaces a clock that is behind it
      */
-    public long lastSkipped(long lastIndex, long lastTimeMs) {
+    public long lastSkipped(long lastIndex, long lastTerm, long lastTimeMs) {
+        long nowMicros = nowMs * 1_000;
+        boolean isTermATime = lastTerm >= MIN_TIME_MICROS && lastTerm < nowMicros;
+        long lead = lastIndex + minIndexes - lastTerm;
+        boolean hasLead = isRequested() ? lead > 0 : lead >= SKIPPED_WITHOUT_CLOCK;
+        if (isTermATime && hasLead) {
+            return nowMicros + lead;
+        }
         long unused = beyond(lastIndex, Math.max(nowMs, lastTimeMs));
         return Math.max(unused, lastIndex + minIndexes);
     }
