@@ -199,7 +199,7 @@ public final class DivergenceDetector {
         return isReplaying;
     }
 
-    /** Returns whether this member is replaying, or is joining and has yet to compare the commands that it has missed. */
+    /** Returns whether this member is replaying, or is joining and has yet to compare the missed commands. */
     public boolean isUnconfirmed() {
         return isReplaying || (isComparing() && !node.configuration().isVoter(node.self()));
     }
