@@ -66,6 +66,23 @@ final class LateMemberReplayTest extends ReleasesScenario {
     }
 
     @Test
+    void snapshotOfARunWithoutCommandsKeepsTheOldResults() {
+        SimulatedMachine first =
+                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        pay(first);
+        restart(first, newPrices);
+        cluster.await(member(first).compactAsync());
+        restart(first, newPrices);
+        addOnes(first, 1);
+        restart(first, newPrices);
+
+        SimulatedMachine joiner = beginJoin(first, newPrices);
+        cluster.runFor(10_000);
+
+        assertServe(List.of(first, joiner), 111);
+    }
+
+    @Test
     void memberThatJoinsWithTheSameReleaseAfterSeveralRestartsCopiesNothing() {
         SimulatedMachine first =
                 cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
