@@ -81,7 +81,7 @@ final class ComposeTest {
     /** Runs one member as its only peer, because {@link PodsTest} already bootstraps three. */
     @Test
     @Tag("slow")
-    void aMemberServesTheMapAndIsHealthy() throws Exception {
+    void aMemberServesTheMapIsHealthyAndKeepsItsFilesPrivate() throws Exception {
         String policy = "/etc/pando/access/access.policy";
         assertThat(compose.texts(path(0, "command")))
                 .containsExactly("run", "--peers", String.join(",", SERVICES), "--access-file", policy);
@@ -89,6 +89,7 @@ final class ComposeTest {
         containers.output(0, List.of(prepare.toString(), "private"), Map.of());
         containers.mount("private/pando-tls-holders/member-pando-1", "/etc/pando/tls");
         containers.mount("private/access", "/etc/pando/access");
+        containers.mountOpenVolume(0);
         Map<String, String> environment = new TreeMap<>();
         compose.at(path(0, "environment"))
                 .getAsJsonObject()
@@ -99,6 +100,7 @@ final class ComposeTest {
         List<String> run = List.of("pando", "run", "--peers", address, "--listen", address, "--access-file", policy);
         awaitLine(containers.start(0, run, environment), " listens on " + address);
         containers.output(0, List.of("pando", "put", "colour", "green"), environment);
+        assertThat(containers.rightsOfOthersIn(0)).containsOnly("------");
 
         // A change of readiness has no event outside the member, so this probes as the engine does.
         int exitCode;

@@ -4,8 +4,11 @@ import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -72,6 +75,24 @@ final class Containers {
 
     Path volume(int number) {
         return dir.resolve("volume-" + number);
+    }
+
+    /** Creates a volume that every user may enter, as a container engine or a provisioner does. */
+    void mountOpenVolume(int number) throws IOException {
+        Files.createDirectory(volume(number));
+        Files.setPosixFilePermissions(volume(number), PosixFilePermissions.fromString("rwxrwxrwx"));
+    }
+
+    /** Returns what the group and other users may do with each entry of a volume, such as {@code r-xr-x}. */
+    List<String> rightsOfOthersIn(int number) throws IOException {
+        List<String> rights = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(volume(number))) {
+            for (Path entry : entries) {
+                String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(entry));
+                rights.add(mode.substring(3));
+            }
+        }
+        return rights;
     }
 
     Process start(int number, List<String> command, Map<String, String> environment) throws IOException {

@@ -107,8 +107,10 @@ final class PodsTest {
 
     @Test
     void aRolloutWaitsUntilALostPodHasHealedAndAFourthPodJoins() throws Exception {
+        pods.mountOpenVolume(0);
         Process first = start(0, 1, 2).get(0);
         first.destroyForcibly().waitFor();
+        assertThat(pods.rightsOfOthersIn(0)).containsOnly("------");
         Process watch = watchStatus(1);
         JsonObject before = json(awaitLine(watch, "\"state\":\"unreachable\""));
         watch.destroyForcibly().waitFor();
