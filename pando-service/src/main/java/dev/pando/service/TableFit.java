@@ -64,8 +64,16 @@ final class TableFit<K, V> {
         return new TableCodec<>(declared.table(), keys.codec(), declared.values(), newNames, objection);
     }
 
+    String name() {
+        return declared.table().name();
+    }
+
     @Nullable String objection() {
         return objection;
+    }
+
+    boolean isRecorded() {
+        return recorded != null;
     }
 
     /** Returns whether the recorded shape is this release's, so that no row can raise an objection. */
@@ -90,11 +98,18 @@ final class TableFit<K, V> {
         objection = null;
     }
 
-    /** @param written the rows that were written since the last call, of any table */
-    void check(Rows rows, List<Row> written) {
+    /**
+     * @param written the rows that were written since the last call, of any table
+     * @param dropped a table with rows that this release does not declare; null if there is none
+     */
+    void check(Rows rows, List<Row> written, @Nullable String dropped) {
         Iterator<Row> stored = scan(rows);
         Row first = stored.hasNext() ? stored.next() : null;
         isEmpty = first == null;
+        if (dropped != null && isEmpty && !isRecorded()) {
+            objection = unclearRenameOf(dropped);
+            return;
+        }
         String reason = first == null ? null : findConflict(first);
         if (first != null && reason == null) {
             reason = search(
@@ -104,6 +119,13 @@ final class TableFit<K, V> {
                             .toList());
         }
         objection = reason == null ? null : "This release cannot use the rows of " + declared.table() + ". " + reason;
+    }
+
+    private String unclearRenameOf(String dropped) {
+        return "This release drops table '" + dropped + "', which has rows, and adds " + declared.table()
+                + ". If that is a rename, keep the name '" + dropped
+                + "' in Table.of(). Otherwise keep declaring table '"
+                + dropped + "' until its rows are removed.";
     }
 
     private Iterator<Row> scan(Rows rows) {

@@ -1,12 +1,14 @@
 package dev.pando.service;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.KeyShape;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +23,10 @@ final class TableShapes {
     private final List<Row> written = new ArrayList<>();
 
     private List<TableFit<?, ?>> unsettled = List.of();
+
+    /** The names of the tables that have a recorded shape, but that this release does not declare. */
+    private List<String> undeclared = List.of();
+
     private boolean hasNewShape = true;
     private Map<String, TableCodec<?, ?>> codecs = Map.of();
 
@@ -60,8 +66,11 @@ final class TableShapes {
         if (hasNewShape) {
             fits.forEach(fit -> fit.load(rows));
             unsettled = fits.stream().filter(fit -> !fit.isSettled()).toList();
+            undeclared = findUndeclared(rows);
         }
-        unsettled.forEach(fit -> fit.check(rows, written));
+        boolean addsTable = unsettled.stream().anyMatch(fit -> !fit.isRecorded());
+        String dropped = addsTable ? firstUndeclaredWithRows(rows) : null;
+        unsettled.forEach(fit -> fit.check(rows, written, dropped));
         written.clear();
         hasNewShape = false;
         codecs = fits.stream()
@@ -72,6 +81,24 @@ final class TableShapes {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    private List<String> findUndeclared(Rows rows) {
+        List<String> names = new ArrayList<>();
+        scan(rows, KeyShape.TABLE.start()).forEachRemaining(shape -> names.add(KeyShape.TABLE.decode(shape.key())));
+        names.removeAll(fits.stream().map(TableFit::name).toList());
+        return names;
+    }
+
+    private @Nullable String firstUndeclaredWithRows(Rows rows) {
+        return undeclared.stream()
+                .filter(name -> scan(rows, KeyCodec.startOf(name)).hasNext())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Iterator<Row> scan(Rows rows, byte[] prefix) {
+        return rows.scan(prefix, KeyCodec.endOf(prefix), /* isDescending= */ false);
     }
 
     /** Returns the rows that a leader has yet to record. */

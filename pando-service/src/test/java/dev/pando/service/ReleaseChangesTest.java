@@ -140,6 +140,8 @@ final class ReleaseChangesTest {
     private static final Release<String, Item> ITEM = Release.ofValue(new Item("tea", 2));
     private static final Release<String, Item> WITH_OTHER_TABLE =
             Release.of("k", ITEM.value, Table.of("other", Long.class, Item.class));
+    private static final Release<String, Item> IN_RENAMED_TABLE =
+            new Release<>(Table.of("renamed", String.class, Item.class), "k", ITEM.value, List.of());
 
     /** The releases in the order of their rollouts, by the start of a row of the guide's table. */
     private static final Map<String, List<List<Release<?, ?>>>> STEPS = Map.of(
@@ -173,6 +175,7 @@ final class ReleaseChangesTest {
                                     Release.ofValue(new Wider("tea", 2)),
                                     Release.ofValue(new Decimal("tea", BigDecimal.valueOf(2)))),
                             List.of(Release.of(1, 1), Release.of(1L, 1))),
+            "Rename a table", List.of(List.of(ITEM, ITEM)),
             "Change a key's components, or a field's type", List.of(List.of(ITEM, WITH_OTHER_TABLE)),
             "Remove a table", List.of(List.of(WITH_OTHER_TABLE, ITEM)));
 
@@ -227,6 +230,7 @@ final class ReleaseChangesTest {
         Release<?, ?> canceled = Release.of(Status.CANCELED, 1);
         return Stream.of(
                 Arguments.of(ITEM, Release.ofValue(new Unannotated("", 0)), "drops the field name and adds title"),
+                Arguments.of(ITEM, IN_RENAMED_TABLE, "adds table 'renamed'"),
                 Arguments.of(ITEM, Release.ofValue(new Timed("", Instant.EPOCH)), "Timed.count"),
                 Arguments.of(Release.ofValue(new Wider("", 1L << 40)), ITEM, "Item.count"),
                 Arguments.of(
@@ -269,6 +273,42 @@ final class ReleaseChangesTest {
 
         after.write(upgraded);
         after.assertReadBy(upgraded);
+    }
+
+    @Test
+    void releaseThatKeepsDeclaringTheOldTableMayAddAnother() throws Exception {
+        Release<String, Item> both = new Release<>(IN_RENAMED_TABLE.table, "k", ITEM.value, List.of(ITEM.table));
+        OpenTables old = started(ITEM);
+        OpenTables early = old.addMember(IN_RENAMED_TABLE.tables());
+        assertThat(early.store.objection()).contains("keep the name 't'", "keep declaring table 't'");
+
+        both.write(old.addMember(both.tables()));
+
+        IN_RENAMED_TABLE.assertReadBy(early);
+        ITEM.assertReadBy(old);
+    }
+
+    @Test
+    void rollbackMayLackATableWithRowsAndDeclareARemovedOne() throws Exception {
+        OpenTables old = started(ITEM);
+        old.run(tx -> tx.removeAll(tx.scan(ITEM.table)));
+        OpenTables upgraded = old.addMember(IN_RENAMED_TABLE.tables());
+        IN_RENAMED_TABLE.write(upgraded);
+
+        OpenTables rolledBack = upgraded.addMember(ITEM.tables());
+
+        assertThat(rolledBack.store.objection()).isNull();
+        ITEM.write(rolledBack);
+        ITEM.assertReadBy(rolledBack);
+    }
+
+    @Test
+    void tableWithRowsButNoRecordedShapeIsNotNew() throws Exception {
+        Release<String, Item> both = new Release<>(IN_RENAMED_TABLE.table, "k", ITEM.value, List.of(ITEM.table));
+        OpenTables unrecorded = started(ITEM).addMember(both.tables());
+        unrecorded.run(tx -> tx.put(both.table, both.key, both.value));
+
+        IN_RENAMED_TABLE.assertReadBy(unrecorded.addMember(IN_RENAMED_TABLE.tables()));
     }
 
     @Test

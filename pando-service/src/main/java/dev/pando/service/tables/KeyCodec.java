@@ -31,7 +31,7 @@ public final class KeyCodec<K> {
         this.declared = declared;
         this.type = type;
         this.parts = type.scalars().map(KeyType.Scalar::part).toList();
-        this.start = (table + '\0').getBytes(US_ASCII);
+        this.start = startOf(table);
     }
 
     List<KeyType.Scalar> scalars() {
@@ -71,6 +71,11 @@ public final class KeyCodec<K> {
     /** Returns the prefix of all the table's keys. */
     public byte[] start() {
         return start;
+    }
+
+    /** Returns the prefix of all keys of the table with that name. */
+    public static byte[] startOf(String table) {
+        return (table + '\0').getBytes(US_ASCII);
     }
 
     /** Returns the lowest bytes that are above all keys with a prefix. */
