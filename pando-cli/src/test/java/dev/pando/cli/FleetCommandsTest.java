@@ -237,11 +237,17 @@ final class FleetCommandsTest {
         assertThat(second.path("failed").findValuesAsText("group")).containsExactly("b", "c");
         assertThat(cli.err()).contains("c.backup is from an earlier group of this name");
 
-        // With b back, the backup completes. After that, its files are no longer reused.
+        // With b back, the backup still does not complete while a's file is old.
         host.resume("b");
         Files.delete(to.resolve("c.backup"));
+        FileTime savedAt = Files.getLastModifiedTime(to.resolve("a.backup"));
         Files.setLastModifiedTime(to.resolve("a.backup"), FileTime.fromMillis(0));
-        assertThat(run(OK, backup)).startsWith("backed up 2 groups").contains("kept 1 file(s)", "1970-01-01");
+        run(FAILED, backup);
+        assertThat(cli.err()).contains("a.backup", "1970-01-01", "choose another directory");
+
+        // With a recent file, it completes. After that, its files are no longer reused.
+        Files.setLastModifiedTime(to.resolve("a.backup"), savedAt);
+        assertThat(run(OK, backup)).startsWith("backed up 2 groups").contains("kept 1 file(s)");
         assertThat(to.toFile().list()).containsExactlyInAnyOrder("a.backup", "b.backup", "c.backup");
         Files.delete(to.resolve("c.backup"));
         run(FAILED, backup);

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -41,7 +40,8 @@ import picocli.CommandLine.Option;
             "Backs up running groups, one after another, each to the file GROUP.backup. The shards of a map are"
                     + " therefore backed up at different moments.",
             "If some groups fail, saves the others and exits with an error. The same command then completes the backup:"
-                    + " it keeps the files that it has saved, and reports their age.",
+                    + " it keeps the files that it has saved, and reports their age. It fails if one of them is more"
+                    + " than an hour old, or if the backup in the directory is already complete.",
             "With --json: one object with backups, each with group, file, cluster, lastIndex, bytes, savedAt and kept"
                     + " (true if an earlier run saved it), and failed, each with group and problem."
         })
@@ -122,7 +122,7 @@ final class BackupGroupsCommand extends GroupsSubcommand {
     private Saved save(PandoClient hosts, String name, @Nullable Group listed) throws IOException {
         Path file = BackupFile.of(directory, name);
         if (Files.exists(file)) {
-            return new Saved(name, verifyKept(file, listed), timeOf(file), true);
+            return new Saved(name, verifyKept(file, listed), BackupDirectory.timeOf(file), true);
         }
         if (listed == null) {
             throw new CommandException("no host that responded has this group; " + GroupSelection.HOW_TO_LIST);
@@ -131,7 +131,8 @@ final class BackupGroupsCommand extends GroupsSubcommand {
             throw new CommandException(ExitCode.UNREACHABLE, "no majority of its voters is running");
         }
         try (PandoClient group = hosts.group(name)) {
-            return new Saved(name, new BackupFile(environment, file).save(group), timeOf(file), false);
+            Backup backup = new BackupFile(environment, file).save(group);
+            return new Saved(name, backup, BackupDirectory.timeOf(file), false);
         }
     }
 
@@ -147,10 +148,6 @@ final class BackupGroupsCommand extends GroupsSubcommand {
             problem = Failures.messageOf(e);
         }
         throw new CommandException(problem + " Move that file away.");
-    }
-
-    private static Instant timeOf(Path file) throws IOException {
-        return Files.getLastModifiedTime(file).toInstant().truncatedTo(ChronoUnit.SECONDS);
     }
 
     private String summary(List<Saved> saved) {
@@ -174,7 +171,7 @@ final class BackupGroupsCommand extends GroupsSubcommand {
         return new CommandException(
                 exitCode,
                 "the backup lacks " + GroupSelection.describe(List.copyOf(failed.keySet()))
-                        + "; fix the cause, and run the same command again to complete it");
+                        + "; fix the cause, and run the same command again within an hour to complete it");
     }
 
     private ObjectNode toJson(List<Saved> saved, Map<String, ErrorReport> failed) {
