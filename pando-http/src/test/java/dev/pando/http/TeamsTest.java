@@ -95,6 +95,28 @@ class TeamsTest {
     }
 
     @Test
+    void aRequestKeyReturnsItsResultOnlyToThePrincipalThatUsedIt() throws Exception {
+        String deposit = "/services/a-bank/commands/deposit";
+        String json = "{\"account\": \"ann\", \"amount\": 5}";
+        String[] key = {"Idempotency-Key", "k"};
+        try (TeamServer teams = new TeamServer(dir, POLICY + "grant spiffe://test/b write */a-bank");
+                HttpServer server = teams.http.start(teams.member(), ":0")) {
+            Client a = client(server, "a");
+            Client b = client(server, "b");
+            assertThat(a.postJson(deposit, json, key).text()).isEqualTo("5");
+
+            assertThat(Client.problem(b.postJson(deposit, json, key))).isEqualTo("422 key-reused");
+            assertThat(a.postJson(deposit, json, key).text()).isEqualTo("5");
+
+            // The server cannot decode this body, so it only looks up the key.
+            String undecodable = json.replace("}", ", \"unknown\": null}");
+            assertThat(Client.problem(b.postJson(deposit, undecodable, key))).endsWith("outcome-unknown");
+            assertThat(a.postJson(deposit, undecodable, key).text()).isEqualTo("5");
+            assertThat(b.postJson(deposit, json).text()).isEqualTo("10");
+        }
+    }
+
+    @Test
     void aHostHidesTheGroupsOfOtherTeams() throws Exception {
         String own = "size{group=\"a-1\",machine=\"a-map\"} 1\n";
         String metrics = own + "size{group=\"a-1\",machine=\"b-map\"} 2\nterm{group=\"b-1\"} 3\ntotal 4\n";

@@ -92,19 +92,27 @@ record DeclaredJson(Service service) implements JsonService {
             Queries<Query<?>, EncodedOutcome> queries)
             implements JsonCalls {
         @Override
-        public CompletableFuture<Reply> submit(String command, byte[] json, @Nullable String key) {
+        public CompletableFuture<Reply> submit(
+                String command, byte[] json, @Nullable String key, @Nullable String principal) {
             return Futures.convert(
-                    () -> start(command, json, key), outcome -> Reply.of(command, encode(command, outcome)));
+                    () -> start(command, json, key, principal), outcome -> Reply.of(command, encode(command, outcome)));
         }
 
-        private CompletableFuture<Outcome> start(String name, byte[] json, @Nullable String key) {
+        private CompletableFuture<Outcome> start(
+                String name, byte[] json, @Nullable String key, @Nullable String principal) {
             KeyedRetries retries = new KeyedRetries(service, queries);
             Command<?> command;
             try {
                 command = commandOf(name, json, key);
             } catch (IllegalArgumentException rejection) {
                 KeyLookup lookup = KeyLookup.ofJson(name, json, key);
-                return lookup == null ? CompletableFuture.failedFuture(rejection) : retries.find(lookup, rejection);
+                if (lookup == null) {
+                    return CompletableFuture.failedFuture(rejection);
+                }
+                return retries.find(principal == null ? lookup : lookup.boundTo(principal), rejection);
+            }
+            if (principal != null && command instanceof CommandCodec.Keyed keyed) {
+                command = new CommandCodec.Keyed(keyed.key().boundTo(principal), keyed.command());
             }
             return retries.recover(command, new LockWaits(service, machine, queries).submitInAnyOrder(command));
         }

@@ -41,8 +41,8 @@ public interface ServiceClient {
      * the first result or declared error. That holds through any member or client, and across restarts. A different
      * command with that key fails with {@link CommandRejectedException}.
      *
-     * @param key 1 to 256 characters. All callers share one set of keys, so prefix it with the caller's identity if
-     *     they do not trust each other
+     * @param key 1 to 256 characters. A service has one set of keys, and does not know on whose behalf the application
+     *     calls. So prefix the key with that user's identity if users do not trust each other
      * @throws IllegalArgumentException if the key is null, blank or too long
      */
     ServiceClient withKey(String key);

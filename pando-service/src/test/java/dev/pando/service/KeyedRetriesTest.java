@@ -173,12 +173,13 @@ final class KeyedRetriesTest {
                 PandoClient client = PandoClient.connect(member.self().address())) {
             JsonCalls calls = new DeclaredJson(release).on(member);
             byte[] rent = RENT_JSON.getBytes(UTF_8);
-            assertThat(calls.submit("pay", rent, "rent").join().value().asText())
+            assertThat(calls.submit("pay", rent, "rent", null).join().value().asText())
                     .isEqualTo("receipt");
-            assertThatThrownBy(calls.submit("pay", rent, "new")::join).hasCauseInstanceOf(InvalidJsonException.class);
-            assertThatThrownBy(calls.submit("pay", "{".getBytes(UTF_8), "rent")::join)
+            assertThatThrownBy(calls.submit("pay", rent, "new", null)::join)
                     .hasCauseInstanceOf(InvalidJsonException.class);
-            assertThatThrownBy(calls.submit("pay", rent, "declined")::join)
+            assertThatThrownBy(calls.submit("pay", "{".getBytes(UTF_8), "rent", null)::join)
+                    .hasCauseInstanceOf(InvalidJsonException.class);
+            assertThatThrownBy(calls.submit("pay", rent, "declined", null)::join)
                     .hasCauseInstanceOf(OutcomeUnknownException.class);
 
             BuiltIn.Unprepared typed = new BuiltIn.Unprepared("pay", RENT_JSON, "rent");

@@ -50,6 +50,11 @@ public final class Rights {
         return sender.caller().principal().name();
     }
 
+    /** Returns whether a policy or an authorizer applies. Otherwise any sender that may write may read all data too. */
+    public boolean isControlled() {
+        return control.isEnabled();
+    }
+
     public AccessStatus policy() {
         return control.status();
     }

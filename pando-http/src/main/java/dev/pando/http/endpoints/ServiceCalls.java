@@ -86,7 +86,11 @@ final class ServiceCalls {
                 .map(ServiceCalls::unquote)
                 .orElse(null);
         long waitMs = exchange.queryNumber(TIMEOUT, 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
-        return withJson(exchange, command, json -> context.command(exchange, calls.submit(command, json, key), waitMs));
+        String principal = exchange.rights().isControlled() ? exchange.rights().principal() : null;
+        return withJson(
+                exchange,
+                command,
+                json -> context.command(exchange, calls.submit(command, json, key, principal), waitMs));
     }
 
     /** Removes the quotes around an entity tag, or around an Idempotency-Key in the form that its specification has. */

@@ -83,7 +83,9 @@ final class ServiceProblems {
             case REJECTED -> problem;
             case HANDLER_FAILED -> new ProblemException(Problem.HANDLER_FAILED, detail);
             case KEY_REUSED ->
-                new ProblemException(Problem.KEY_REUSED, "The key was already used for a different command.")
+                new ProblemException(
+                                Problem.KEY_REUSED,
+                                "The key was already used for a different command, or by another caller.")
                         .with(WHAT_TO_DO, "Give each new request a new key; repeat a key only to retry.");
         };
     }

@@ -33,8 +33,28 @@ public record RequestKey(UUID id, long fingerprint, KeyLimits limits) {
         }
         ByteBuffer text = ByteBuffer.allocate(key.length() * Character.BYTES);
         text.asCharBuffer().put(key);
+        return readId(sha256(text.array()));
+    }
+
+    /** Returns this key with a fingerprint that no other principal's command has. */
+    public RequestKey boundTo(String principal) {
+        return new RequestKey(id, bind(fingerprint, principal), limits);
+    }
+
+    /**
+     * Mixes a principal into a command's fingerprint. A caller can choose a command with any plain fingerprint, so this
+     * needs a cryptographic hash. Retries cross releases, so the algorithm never changes.
+     */
+    public static long bind(long fingerprint, String principal) {
+        ByteBuffer both = ByteBuffer.allocate(Long.BYTES + principal.length() * Character.BYTES);
+        both.putLong(fingerprint);
+        both.asCharBuffer().put(principal);
+        return sha256(both.array()).getLong();
+    }
+
+    private static ByteBuffer sha256(byte[] bytes) {
         try {
-            return readId(ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.array())));
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every JDK has SHA-256.", e);
         }

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  * {@link InvalidJsonException} if the JSON is not a request of the named type. Thread-safe.
  */
 public interface JsonCalls {
-    /** @param key the request key; null for none */
-    CompletableFuture<Reply> submit(String command, byte[] json, @Nullable String key);
+    /**
+     * @param key the request key; null for none
+     * @param principal the only caller that may get this command's result with that key; null if any caller may
+     */
+    CompletableFuture<Reply> submit(String command, byte[] json, @Nullable String key, @Nullable String principal);
 
     CompletableFuture<Reply> read(String query, byte[] json, Consistency consistency);
 

@@ -74,6 +74,14 @@ public record KeyLookup(String command, UUID id, List<Long> fingerprints, boolea
                 || message.contains(RejectionMarks.NEEDS_VERSION);
     }
 
+    /** Returns the lookup for a key that is {@linkplain RequestKey#boundTo bound to a principal}. */
+    public KeyLookup boundTo(String principal) {
+        List<Long> bound = fingerprints.stream()
+                .map(fingerprint -> RequestKey.bind(fingerprint, principal))
+                .toList();
+        return new KeyLookup(command, id, bound, isExact);
+    }
+
     public BuiltIn toQuery() {
         return new BuiltIn(BuiltIn.FIND_KEY, ExactJson.treeOf(this));
     }
