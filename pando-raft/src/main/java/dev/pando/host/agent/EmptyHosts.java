@@ -126,9 +126,16 @@ final class EmptyHosts {
 
     /** Like {@link #awaitCallers}, but returns only the hosts whose fleets list this one. */
     CompletableFuture<List<HostInfo>> awaitClaims() {
-        return awaitCallers()
-                .thenCompose(
-                        callers -> Census.take(hosts.within(async, resources.electionNanos()), callers, other -> false))
+        return awaitCallers().thenCompose(this::claimantsAmong);
+    }
+
+    /** Like {@link #awaitClaims}, but does not wait for further hosts to connect. */
+    CompletableFuture<List<HostInfo>> claimants() {
+        return claimantsAmong(resources.mux().connectedHosts());
+    }
+
+    private CompletableFuture<List<HostInfo>> claimantsAmong(List<String> callers) {
+        return Census.take(hosts.within(async, resources.electionNanos()), callers, other -> false)
                 .thenApply(census -> census.found().stream()
                         .filter(other -> other.hasFleet() && other.neighbours().contains(resources.address()))
                         .toList());

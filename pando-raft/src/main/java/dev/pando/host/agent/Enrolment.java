@@ -7,6 +7,7 @@ import dev.pando.HostedGroup;
 import dev.pando.JoinException;
 import dev.pando.NoLeaderException;
 import dev.pando.Readiness;
+import dev.pando.StartException;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A host without a fleet asks the hosts that its options name. It enters their fleet, or forms one with them.
+ *       If it is empty, it enters only the {@link IntendedFleet}.
  *   <li>A host with a fleet {@linkplain #meet meets} the other hosts, and follows them if the fleet was rebuilt or
  *       merged. It starts the replica if that is missing, and repairs it if it has failed.
  * </ul>
@@ -69,11 +71,13 @@ final class Enrolment {
     private final Hosts hosts;
     private final Async async;
     private final Screening screening;
+    private final EmptyHosts emptyHosts;
     private final HostFencing fencing;
     private final HostAlarm hostAlarm;
     private final DeclarationStore declarations;
     private final RemoteQuorum remoteQuorum;
     private final FleetBootstrap bootstrap;
+    private final IntendedFleet intended;
     final FleetPolicyCheck policyCheck;
 
     /** Saves the {@link FormerMetadata}. It must succeed before the host gives up its replica. */
@@ -104,12 +108,14 @@ final class Enrolment {
             Hosts hosts,
             Async async,
             Screening screening,
+            EmptyHosts emptyHosts,
             HostFencing fencing,
             HostAlarm hostAlarm,
             DeclarationStore declarations,
             Supplier<CompletableFuture<?>> saveMetadata) {
         this.saveMetadata = saveMetadata;
         this.screening = screening;
+        this.emptyHosts = emptyHosts;
         this.fencing = fencing;
         this.hostAlarm = hostAlarm;
         this.declarations = declarations;
@@ -119,6 +125,7 @@ final class Enrolment {
         this.async = async;
         this.remoteQuorum = new RemoteQuorum(resources);
         this.bootstrap = new FleetBootstrap(host, resources, async, this);
+        this.intended = new IntendedFleet(host, resources, hosts, async, this);
         this.policyCheck = new FleetPolicyCheck(host, resources, hosts, async, this);
         this.nextRepairNanos = async.loop().nanoTime();
         this.seeds = Stream.concat(
@@ -242,7 +249,9 @@ final class Enrolment {
 
     private void onFailureToEnter(Throwable failure) {
         stopDiscovery();
-        boolean isStopping = Failures.unchecked(failure) instanceof JoinException; // see FleetPolicyCheck
+        RuntimeException cause = Failures.unchecked(failure);
+        // FleetPolicyCheck and IntendedFleet stop the host with these.
+        boolean isStopping = cause instanceof JoinException || cause instanceof StartException;
         if (!isStopping) {
             report(failure);
         }
@@ -288,6 +297,15 @@ final class Enrolment {
      * {@linkplain #follow follows} it if it can be trusted. Returns whether both hosts now share a fleet.
      */
     CompletableFuture<Boolean> meet(HostInfo other) {
+        return intended.mayEnter(other).thenCompose(mayEnter -> {
+            if (!mayEnter) {
+                return completedFuture(false);
+            }
+            return screenAndFollow(other);
+        });
+    }
+
+    private CompletableFuture<Boolean> screenAndFollow(HostInfo other) {
         remoteQuorum.note(other.address(), other); // an inviting host may be one that this host has never heard of
         ClusterId before = fleet();
         CompletableFuture<Boolean> checked = screening.meet(other).thenCompose(mayFollow -> {
@@ -313,8 +331,7 @@ final class Enrolment {
 
     /** Enters another host's fleet, if this host has none or one that was succeeded. Returns whether both now share it. */
     private boolean follow(HostInfo other) {
-        boolean hasLiveFleet = other.hasFleet() && !other.lineage().isDissolved();
-        if (bootstrap.isRunning() || other.details().isCopy() || !hasLiveFleet || isCloneOf(other)) {
+        if (bootstrap.isRunning() || !canBeFollowed(other)) {
             return false;
         }
         List<String> via = Stream.concat(Stream.of(other.address()), other.neighbours().stream())
@@ -332,6 +349,11 @@ final class Enrolment {
             launch(List.of(other.address()));
         }
         return other.fleet().equals(fleet());
+    }
+
+    private boolean canBeFollowed(HostInfo other) {
+        boolean hasLiveFleet = other.hasFleet() && !other.lineage().isDissolved();
+        return hasLiveFleet && !other.details().isCopy() && !isCloneOf(other);
     }
 
     private boolean isCloneOf(HostInfo other) {
@@ -417,11 +439,51 @@ final class Enrolment {
                 throw new NoLeaderException("This host is a clone, and does not enter the original fleet of host "
                         + other.address() + ". Restart it without that fleet's addresses.");
             }
+            if (!intended.mayEnter(other, census)) {
+                continue;
+            }
             boolean hasEntered = follow(other);
             if (hasEntered) {
                 return completedFuture(null);
             }
         }
+        if (!hasPeers()) {
+            return formFleet(census);
+        }
+        return claimants().thenCompose(claimants -> yieldOrFormFleet(claimants, census));
+    }
+
+    /** Returns the connected hosts whose fleets list this host's address, provided that this host is empty. */
+    private CompletableFuture<List<HostInfo>> claimants() {
+        if (!intended.isNeeded()) {
+            return completedFuture(List.of());
+        }
+        return emptyHosts
+                .claimants()
+                .thenApply(found -> found.stream()
+                        .filter(this::canBeFollowed)
+                        .filter(other -> !other.details().origin().isCopy())
+                        .toList());
+    }
+
+    /** A fleet that lists this host's address takes precedence over a new one, even if it has no controller. */
+    private CompletableFuture<?> yieldOrFormFleet(List<HostInfo> claimants, Census census) {
+        if (hasFleet() || bootstrap.isRunning()) {
+            return completedFuture(null);
+        }
+        for (HostInfo claimant : claimants) {
+            if (intended.mayEnter(claimant, census)) {
+                return screenAndFollow(claimant);
+            }
+        }
+        Stream<HostInfo> foundThroughPeers = census.found().stream().filter(this::canBeFollowed);
+        List<HostInfo> running =
+                Stream.concat(claimants.stream(), foundThroughPeers).toList();
+        intended.checkNoOtherFleet(running, census);
+        return formFleet(census);
+    }
+
+    private CompletableFuture<?> formFleet(Census census) {
         census.requireCompatible();
         // All peers must respond. Of the hosts to join, one is enough.
         if (!census.failures().isEmpty() && (hasPeers() || census.found().isEmpty())) {
@@ -451,12 +513,19 @@ final class Enrolment {
     private CompletableFuture<?> onDiscovered(Discovered found) {
         boolean isChosen = found.intent() == MemberBootstrap.Intent.START;
         if (isChosen && !hasFleet()) {
-            List<HostRecord> peers = resources.options().peers().stream()
-                    .map(HostRecord::expected)
-                    .toList();
-            return bootstrap(/* isDeclared= */ true, peers, List.of(), List.of());
+            return claimants().thenCompose(this::bootstrapUnlessClaimed);
         }
         return hosts.call(found.via().get(0), new Request.Describe()).thenCompose(this::meet);
+    }
+
+    /** A fleet may have dialled this host since the last step. The next step then deals with that fleet. */
+    private CompletableFuture<Boolean> bootstrapUnlessClaimed(List<HostInfo> claimants) {
+        if (hasFleet() || !claimants.isEmpty()) {
+            return completedFuture(false);
+        }
+        List<HostRecord> peers =
+                resources.options().peers().stream().map(HostRecord::expected).toList();
+        return bootstrap(/* isDeclared= */ true, peers, List.of(), List.of());
     }
 
     private void stopDiscovery() {

@@ -125,7 +125,16 @@ public final class FleetAgent implements Hosts {
                 new StandaloneScreening(calls, emptyHosts, standaloneRecoveries, screening);
         this.former = new FormerMetadata(resources.directory().formerMetadata());
         this.enrolment = new Enrolment(
-                host, resources, this, async, screening, fencing, hostAlarm, declarations, this::saveMetadata);
+                host,
+                resources,
+                this,
+                async,
+                screening,
+                emptyHosts,
+                fencing,
+                hostAlarm,
+                declarations,
+                this::saveMetadata);
         this.local = new LocalFleet(resources, enrolment, fencing);
         this.lostPeers = new LostPeerDialler(calls, emptyHosts.intervalNanos(), enrolment::hasFleet);
         this.startChecks = new StartChecks(

@@ -8,6 +8,7 @@ import dev.pando.host.fleet.metadata.HostRecord;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
@@ -61,8 +62,10 @@ final class FleetBootstrap {
             return completedFuture(false);
         }
         isRunning = true;
-        ClusterId id = new ClusterId(
+        ClusterId random = new ClusterId(
                 resources.environment().random(), resources.environment().random());
+        // By this record, a wiped host recognizes its fleet even after its peers have left it.
+        ClusterId id = ClusterOrigins.bootstrapped(random, resources.options().peers());
         return setAsideOldReplica()
                 .thenCompose(done -> enrolment.run(Operation.START, id, List.of()))
                 .thenCompose(started -> initialize(Lineage.of(id, isDeclared, predecessors), expected, inheritance))

@@ -7,6 +7,7 @@ import dev.pando.HostedGroup;
 import dev.pando.JoinException;
 import dev.pando.RaftOptions;
 import dev.pando.Readiness;
+import dev.pando.StartException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.mux.Multiplexer;
 import dev.pando.internal.Failures;
@@ -213,7 +214,8 @@ public final class HostRuntime {
             return;
         }
         if (cause != null) {
-            Throwable trace = cause instanceof JoinException ? null : cause; // a rejection explains itself
+            boolean isRejection = cause instanceof JoinException || cause instanceof StartException;
+            Throwable trace = isRejection ? null : cause; // a rejection explains itself
             resources.log.log(
                     Level.ERROR, trace, "The host is stopping after a failure: {}", Failures.messageOf(cause));
         }

@@ -4,6 +4,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.transport.Packet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,25 +13,41 @@ import java.util.stream.Stream;
  * Decides whether a running cluster is the one that a list of peers means. One common address does not show that,
  * because the list of a new cluster may reuse an address of an old one.
  *
- * @param peers the list of an empty member
- * @param address that member's own address
+ * @param peers the list of an empty member or host
+ * @param address its own address
  */
-record PeerOverlap(List<String> peers, String address) {
+public record PeerOverlap(List<String> peers, String address) {
 
     /** @param holders the listed peers that have responded as members of this cluster */
     boolean isMeant(Packet.StatusReply status, Descent descent, Set<String> holders) {
-        if (hasBootstrapped(status.cluster(), descent)) {
+        List<ClusterId> ids = Stream.concat(Stream.of(status.cluster()), descent.predecessors().stream())
+                .toList();
+        List<String> members =
+                status.members().stream().map(Packet.MemberStatus::address).toList();
+        return isMeant(ids, members, hasOneVoter(status), holders);
+    }
+
+    /**
+     * Decides for a cluster or a fleet.
+     *
+     * @param ids its id, and those of its predecessors
+     * @param members the addresses of its members or hosts
+     * @param isSingle whether it has only one voter or host
+     * @param holders the listed peers that have responded as part of it
+     */
+    public boolean isMeant(List<ClusterId> ids, Collection<String> members, boolean isSingle, Set<String> holders) {
+        if (ids.stream().anyMatch(id -> ClusterOrigins.wasBootstrappedBy(id, peers))) {
             return true;
         }
         long common = peers.stream()
-                .filter(peer -> holders.contains(peer) || isMember(peer, status))
+                .filter(peer -> holders.contains(peer) || members.stream().anyMatch(peer::equalsIgnoreCase))
                 .count();
         if (holders.isEmpty()) {
             return common == peers.size() && common > 1;
         }
         boolean isListed = peers.stream().anyMatch(address::equalsIgnoreCase);
         // A member outside the list never bootstraps, and a cluster of one has no second address.
-        return common > 1 || !isListed || hasOneVoter(status);
+        return common > 1 || !isListed || isSingle;
     }
 
     /**
@@ -41,15 +58,6 @@ record PeerOverlap(List<String> peers, String address) {
         return status.members().size() == 1
                 && ClusterOrigins.hasStartedEmpty(status.cluster())
                 && !ClusterOrigins.wasBootstrappedBy(status.cluster(), peers);
-    }
-
-    private boolean hasBootstrapped(ClusterId cluster, Descent descent) {
-        return Stream.concat(Stream.of(cluster), descent.predecessors().stream())
-                .anyMatch(id -> ClusterOrigins.wasBootstrappedBy(id, peers));
-    }
-
-    private static boolean isMember(String peer, Packet.StatusReply status) {
-        return status.members().stream().anyMatch(member -> member.address().equalsIgnoreCase(peer));
     }
 
     private static boolean hasOneVoter(Packet.StatusReply status) {
