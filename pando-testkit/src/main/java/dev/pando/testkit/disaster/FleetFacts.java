@@ -1,11 +1,9 @@
 package dev.pando.testkit.disaster;
 
 import dev.pando.core.membership.ClusterId;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +20,6 @@ final class FleetFacts {
 
     /** The fleet that this one was rebuilt from; null if no rebuild created this one. */
     @Nullable FleetFacts predecessor;
-
-    /** The fleets into which a rebuild of this one has merged while it had no groups. Returning hosts follow it there. */
-    final Set<FleetFacts> joinedWhileEmpty = new HashSet<>();
 
     /** If the rebuild ran on a copy of a host's disk, the host that was copied; otherwise null. */
     @Nullable OperatedHost original;

@@ -231,11 +231,7 @@ final class Oracle {
                     host + " has left the working " + left + " for " + entered + ", which was rebuilt from a copy of "
                             + entered.original));
         }
-        if (left.predecessor != null && !hasUndeletedGroup(left)) {
-            left.root().joinedWhileEmpty.add(entered.root());
-        }
-        boolean isRelated =
-                left.root() == entered.root() || left.root().joinedWhileEmpty.contains(entered.root());
+        boolean isRelated = left.root() == entered.root();
         if (!isRelated && hasUndeletedGroup(left) && hasUndeletedGroup(entered)) {
             site.violated(new Violation(
                     "FleetsStayApart",
