@@ -110,8 +110,6 @@
     <pando.waitingTestForks>3</pando.waitingTestForks>
     <!-- The javac warnings that the profile "lint" turns into errors. A module may exclude more. -->
     <pando.xlint>all,-processing</pando.xlint>
-    <!-- A regular expression for the paths of files that Error Prone skips. CI names the unchanged tests. -->
-    <pando.lintSkips/>
     <!-- Error Prone's checks beside NullAway. If this is empty, all its default checks run, which is much slower. -->
     <pando.lintChecks>
       -XepDisableAllChecks
@@ -575,7 +573,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <errorprone.flags>${pando.lintChecks} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|${pando.lintSkips} -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
+        <errorprone.flags>${pando.lintChecks} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
       </properties>
       <build>
         <plugins>

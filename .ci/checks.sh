@@ -78,13 +78,13 @@ changed_java() {
 }
 
 # lint_java [COMMIT]: without a commit, runs all checks on all files. With one, Error Prone runs only the checks that
-# pom.xml names and skips the unchanged tests, and Spotless skips all unchanged files.
+# pom.xml names, and Spotless skips all unchanged files.
 lint_java() {
   local changed scope=(-Dpando.lintChecks=)
   if (($# > 0)); then
     changed=$(changed_java "$1")
     # Spotless's own ratchetFrom fails in a git worktree.
-    scope=("-Dpando.lintSkips=.*/src/test/java/.*/(?!$changed)[^/]*" "-DspotlessFiles=.*/$changed")
+    scope=("-DspotlessFiles=.*/$changed")
   fi
   # Each module loads Error Prone again, so the JVM needs a larger code cache. Only Linux has transparent huge pages.
   local flags="-XX:ReservedCodeCacheSize=256m -Xms1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"
