@@ -141,7 +141,8 @@ final class ApplicationUpgradeTest {
     @Test
     void restoreFailsIfAnEarlyCommandIsAcceptedWithoutAGuard() throws IOException {
         Path backup = dir.resolve("backup");
-        try (Member member = options("data", 0).compaction(CompactionPolicy.never()).start(LISTEN);
+        try (Member member =
+                        options("data", 0).compaction(CompactionPolicy.never()).start(LISTEN);
                 PandoClient client = PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT);
                 OutputStream out = Files.newOutputStream(backup)) {
             member.machine(TYPE).submit("unguarded");

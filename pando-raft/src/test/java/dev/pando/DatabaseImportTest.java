@@ -125,7 +125,8 @@ final class DatabaseImportTest {
     @Test
     void backupIsNotReplayedOntoInitialState() throws IOException {
         Path backup = dir.resolve("backup");
-        try (Member first = options("first").compaction(CompactionPolicy.never()).start(LISTEN);
+        try (Member first =
+                        options("first").compaction(CompactionPolicy.never()).start(LISTEN);
                 PandoClient client = PandoClient.connect(first.self().address());
                 OutputStream out = Files.newOutputStream(backup)) {
             first.machine(TYPE).submit(1L);

@@ -147,7 +147,9 @@ final class FaultyStateTest {
     @Test
     void backupIsReplayedIntoAnInstanceOnlyOnce() throws IOException {
         Path backup = dir.resolve("backup");
-        try (Member member = withNewInstances("a", 0).compaction(CompactionPolicy.never()).start(ANY_PORT);
+        try (Member member = withNewInstances("a", 0)
+                        .compaction(CompactionPolicy.never())
+                        .start(ANY_PORT);
                 PandoClient client = PandoClient.connect(member.self().address());
                 OutputStream out = Files.newOutputStream(backup)) {
             member.machine(SUM).submit(100L);

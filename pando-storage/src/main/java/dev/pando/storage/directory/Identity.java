@@ -225,7 +225,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with another {@link #quarantine}.
+     * Returns a copy with another {@link #quarantine()}.
      *
      * @since 0.5
      */
@@ -262,7 +262,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with another {@link #isLoneSeed}.
+     * Returns a copy with another {@link #isLoneSeed()}.
      *
      * @since 0.3
      */
@@ -271,7 +271,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with another {@link #raisedEntryLimit}.
+     * Returns a copy with another {@link #raisedEntryLimit()}.
      *
      * @since 0.3
      */
@@ -280,7 +280,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with another {@link #electionTimeoutMs}.
+     * Returns a copy with another {@link #electionTimeoutMs()}.
      *
      * @since 0.5
      */
@@ -289,7 +289,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with other {@link #alarms}.
+     * Returns a copy with other {@link #alarms()}.
      *
      * @since 0.5
      */
@@ -298,7 +298,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with a further entry in {@link #wrongSnapshots}.
+     * Returns a copy with a further entry in {@link #wrongSnapshots()}.
      *
      * @since 0.3
      */
@@ -309,7 +309,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with other {@link #wrongSnapshots}.
+     * Returns a copy with other {@link #wrongSnapshots()}.
      *
      * @since 0.4
      */
@@ -318,7 +318,7 @@ public record Identity(
     }
 
     /**
-     * Returns a copy with another {@link #ancestry}.
+     * Returns a copy with another {@link #ancestry()}.
      *
      * @since 0.4
      */

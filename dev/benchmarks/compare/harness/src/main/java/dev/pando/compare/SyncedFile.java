@@ -1,10 +1,10 @@
 package dev.pando.compare;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Random;
@@ -32,8 +32,11 @@ final class SyncedFile implements AutoCloseable {
         FileChannel opened;
         boolean direct = true;
         try {
-            opened = FileChannel.open(path, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
-        } catch (IOException | UnsupportedOperationException e) {
+            // This uses reflection, because javac's warning about that class cannot be suppressed.
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            OpenOption option = (OpenOption) options.getField("DIRECT").get(null);
+            opened = FileChannel.open(path, StandardOpenOption.WRITE, option);
+        } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
             opened = FileChannel.open(path, StandardOpenOption.WRITE);
             direct = false;
         }
