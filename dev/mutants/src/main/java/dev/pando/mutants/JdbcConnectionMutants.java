@@ -32,6 +32,10 @@ final class JdbcConnectionMutants {
                             "(matched != null && !matched.equals(durable))",
                             "false")),
             Mutant.of(
+                    "jdbc-restarts-without-its-data",
+                    "A pool's next connection creates an empty cluster after the directory has vanished.",
+                    JDBC.edit("internal/member/EmbeddedMember", "expectsData = true;", "")),
+            Mutant.of(
                     "jdbc-survives-a-failed-rollback",
                     "A pool lends out a connection that it has not reset.",
                     JDBC.edit("internal/connection/DriverBackend", "limits.closeFor(failure);", "")),

@@ -33,6 +33,10 @@ final class PeerListMutants {
                             "status.canCommit() || status.self().equals(status.leader())",
                             "status.leader() != null")),
             Mutant.of(
+                    "trial-spreads-to-an-empty-peer",
+                    "An empty peer joins a cluster of one, although an unresponsive peer may have the real data.",
+                    RAFT.edit("runtime/bootstrap/PeerDiscovery", "overlap.mayBeTrial(status)", "false")),
+            Mutant.of(
                     "seed-accepts-writes-alone",
                     "The seed acknowledges writes that a second bootstrap loses with its disk.",
                     RAFT.edit("runtime/context/SeedWriteGate", "return obstacle == null ?", "return true ?")));
