@@ -146,7 +146,7 @@ final class LockAdaptersTest {
         assertThat(events).containsExactly("a");
     }
 
-    /** Collects periodic tasks for the test to run. */
+    /** Collects tasks for the test to run. ShedLock 6 schedules one periodic task, and ShedLock 7 each extension. */
     static final class Extensions extends ScheduledThreadPoolExecutor {
         final List<Runnable> tasks = new ArrayList<>();
 
@@ -158,6 +158,12 @@ final class LockAdaptersTest {
         public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
             tasks.add(task);
             return super.scheduleAtFixedRate(task, delay, period, unit);
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            tasks.add(task);
+            return super.schedule(task, delay, unit);
         }
     }
 
@@ -179,7 +185,7 @@ final class LockAdaptersTest {
             context.getBean(Job.class).run(() -> {
                 // Halves the lease. The keep-alive task must then restore the full hour.
                 table.renew("job", table.holder("job").orElseThrow().token(), HOUR.dividedBy(2));
-                context.getBean(Extensions.class).tasks.forEach(Runnable::run);
+                List.copyOf(context.getBean(Extensions.class).tasks).forEach(Runnable::run);
                 assertThat(table.holder("job").orElseThrow().expiresAtMs()).isGreaterThanOrEqualTo(HOUR.toMillis());
                 events.add("extended");
             });
