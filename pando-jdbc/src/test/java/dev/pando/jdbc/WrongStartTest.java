@@ -206,14 +206,25 @@ final class WrongStartTest {
         String address = ports.address();
         runAndStop("portless", "", "CREATE TABLE notes (text)");
         runAndStop("listening", "found=true&listen=" + address, "CREATE TABLE notes (text)");
+        runAndStop("imported", "import=" + file("old.db", "a"), READ);
         String join = "listen=" + address + "&join=" + ports.address();
 
-        for (String trial : List.of("portless", "listening")) {
+        for (String trial : List.of("portless", "listening", "imported")) {
             assertThatThrownBy(() -> run(url(trial, join))).hasMessageContaining("join with an empty directory");
         }
 
         assertThat(run(url("listening", join + "," + address), "SELECT count(*) FROM notes"))
                 .isEqualTo("0");
+    }
+
+    @Test
+    void aRestoredMemberRestartsWithItsUsualOptionsBeforeOthersJoin() throws IOException, SQLException {
+        Member source = PandoDriver.start(url("source", "found=true&listen=127.0.0.1:0"), Raft.options());
+        String listen = "listen=" + ports.address();
+        String restore = listen + "&found=true&restore=" + backUp(source, "notes.backup");
+        runAndStop("data", restore, "CREATE TABLE notes AS SELECT 'a' AS text");
+
+        assertThat(run(url("data", listen + "&join=" + ports.address()), READ)).isEqualTo("a");
     }
 
     @Test

@@ -52,6 +52,7 @@ import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -542,7 +543,8 @@ public final class MemberBootstrap {
                 hints,
                 resources.incarnation(),
                 config.electionTimeoutNanos());
-        if (options.peers().isEmpty() && !hints.isEmpty() && hasAlwaysBeenAlone(node, resources, identity)) {
+        boolean isOwnCluster = hasAlwaysBeenAlone(node, resources.store().recoveredLog());
+        if (isOwnCluster && options.peers().isEmpty()) {
             check.requireOwnAddressAmongHints();
         }
         Runnable unlessDuplicate;
@@ -560,13 +562,21 @@ public final class MemberBootstrap {
         return () -> FirstStartCheck.run(node, resources, identity.ancestry(), unlessDuplicate);
     }
 
-    /** A restored log also holds the members of the backup's cluster, so the identity decides for it. */
-    private static boolean hasAlwaysBeenAlone(RaftNode node, NodeResources resources, Identity identity) {
-        StoredLog stored = resources.store().recoveredLog();
+    /**
+     * Returns whether a member knows of no other, or has run without a network. Any other restored member knows those
+     * of its backup, so it may restart with its usual options before the others have joined.
+     */
+    private static boolean hasAlwaysBeenAlone(RaftNode node, StoredLog stored) {
+        Collection<Server> servers = node.configuration().servers();
+        if (servers.size() != 1 || !node.configuration().contains(node.self())) {
+            return false;
+        }
+        boolean hadNoNetwork = servers.stream().map(Server::address).allMatch(NoNetwork.ADDRESS::equals);
         boolean knowsNoOther = stored.snapshot().removed().isEmpty()
                 && stored.configurations().stream()
-                        .allMatch(at -> at.configuration().servers().size() == 1);
-        return node.configuration().servers().size() == 1 && (knowsNoOther || identity.isLoneSeed());
+                        .flatMap(at -> at.configuration().servers().stream())
+                        .allMatch(server -> server.id().equals(node.self()));
+        return hadNoNetwork || knowsNoOther;
     }
 
     /** With a list of peers, a restored cluster or a clone is exempt, because those peers may still run its source. */
