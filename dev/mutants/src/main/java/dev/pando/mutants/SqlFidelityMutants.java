@@ -41,7 +41,10 @@ final class SqlFidelityMutants {
             Mutant.of(
                     "transaction-sql-ambiguous-checksum-is-disputed",
                     "A log of release 0.7 with a reused name cannot be replayed.",
-                    SQLITE.edit("internal/transactional/engine/Replayer", "!mayStemFromReusedName(leader)", "true")),
+                    SQLITE.edit(
+                            "internal/transactional/engine/Replayer",
+                            "!mayStemFromReusedName(leader, expected)",
+                            "true")),
             Mutant.of(
                     "transaction-sql-reuse-excuses-level-7",
                     "A member accepts other rows than the leader saw, because a table was once renamed.",

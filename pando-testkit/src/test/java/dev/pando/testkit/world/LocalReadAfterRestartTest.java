@@ -3,8 +3,10 @@ package dev.pando.testkit.world;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.CompactionPolicy;
 import dev.pando.Consistency;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.ArrayList;
@@ -18,8 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LocalReadAfterRestartTest {
     private static final int WRITES = 20;
 
-    private final SimulatedCluster cluster =
-            SimulatedCluster.of(3, 1, Raft.options().segmentBytes(64 << 10).machine(SumMachine.TYPE, SumMachine::new));
+    /** A snapshot at the close would leave nothing to replay. */
+    private static final RaftOptions OPTIONS = Raft.options()
+            .segmentBytes(64 << 10)
+            .compaction(CompactionPolicy.never())
+            .machine(SumMachine.TYPE, SumMachine::new);
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, OPTIONS);
     private final SimulatedMachine leader = cluster.leader();
     private final SimulatedMachine follower = cluster.othersThan(leader).get(0);
 

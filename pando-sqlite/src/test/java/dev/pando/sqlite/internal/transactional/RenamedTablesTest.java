@@ -78,7 +78,11 @@ final class RenamedTablesTest {
 
     /** Returns a write of one row whose change no trigger has reported, which is what release 0.7 records. */
     private static byte[] unreported(Changes changes, String sql) {
-        changes.add(new Write(sql, List.of(), 0, null, Inputs.forReplay(), 1, new RowChecksum(0, false)));
+        return withChecksum(changes, sql, 0);
+    }
+
+    private static byte[] withChecksum(Changes changes, String sql, int value) {
+        changes.add(new Write(sql, List.of(), 0, null, Inputs.forReplay(), 1, new RowChecksum(value, false)));
         return changes.toBytes();
     }
 
@@ -103,7 +107,7 @@ final class RenamedTablesTest {
     }
 
     @Test
-    void afterARestartTheLastReleasesWriteIsReplayedOnlyWithTheSameCode() throws Exception {
+    void afterARestartOnlyAChecksumOfOtherCodeThatCoversRowsIsDisputed() throws Exception {
         try (MigratingStore store = open()) {
             store.command(ARCHIVE);
         }
@@ -111,7 +115,11 @@ final class RenamedTablesTest {
             store.apply(unreported(new Changes(true, codeOf(store)), INSERT));
             assertThat(store.query("SELECT * FROM a")).isEqualTo("7|8");
 
-            assertDisputed(store, unreported(new Changes(true, new SqlCode("3.0.0", false)), "DELETE FROM a"));
+            SqlCode older = new SqlCode("3.0.0", false);
+            store.apply(unreported(new Changes(true, older), "UPDATE a SET v = 9"));
+            assertThat(store.query("SELECT * FROM a")).isEqualTo("7|9");
+
+            assertDisputed(store, withChecksum(new Changes(true, older), "DELETE FROM a", 1));
         }
     }
 

@@ -79,20 +79,22 @@ public final class Replayer {
             throw mismatch(write, leader, difference, null);
         }
         boolean differs = isCompared && !Objects.equals(expected, outcome.checksum());
-        if (differs && (isDated || !mayStemFromReusedName(leader))) {
+        if (differs && (isDated || !mayStemFromReusedName(leader, expected))) {
             throw mismatch(write, leader, "gives other rows", null);
         }
     }
 
     /**
      * Returns whether {@link ReusedNames} explain another checksum of the write that has just run. The schema alone is
-     * weak evidence, so it suffices only if the leader's code cannot have computed other rows.
+     * weak evidence. It suffices only if the leader's code cannot have computed other rows, or if the leader's checksum
+     * covers no row, and so contradicts none.
      */
-    private boolean mayStemFromReusedName(SqlCode leader) {
+    private boolean mayStemFromReusedName(SqlCode leader, @Nullable RowChecksum expected) {
         if (engine.isChecksumAmbiguous()) {
             return true;
         }
-        return engine.changed.hasKeys() && leader.isSameAs(engine.code) && engine.reusedNames.schemaAllowsReuse();
+        boolean isHarmless = leader.isSameAs(engine.code) || RowChecksum.OF_NO_ROWS.equals(expected);
+        return engine.changed.hasKeys() && isHarmless && engine.reusedNames.schemaAllowsReuse();
     }
 
     private WriteEngine.Outcome run(Write write, long dateMs, WriteEngine.Purpose purpose) throws SQLException {

@@ -63,7 +63,7 @@ final class RowChecksums {
      */
     RowChecksum ofDefinition(@Nullable String filledTable, SchemaFacts facts) throws SQLException {
         if (filledTable == null) {
-            return new RowChecksum(0, /* isSampled= */ false);
+            return RowChecksum.OF_NO_ROWS;
         }
         long rows;
         try (Statement statement = link.connection.createStatement()) {
