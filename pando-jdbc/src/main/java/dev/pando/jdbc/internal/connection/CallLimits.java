@@ -122,6 +122,21 @@ final class CallLimits {
         }
     }
 
+    /** Like {@link #requireNotStopped}, for a call that has been waiting for its member. */
+    void requireMayWait(long waitedNanos) throws SQLException {
+        requireNotStopped();
+        if (networkTimeoutMs != 0 && waitedNanos >= TimeUnit.MILLISECONDS.toNanos(networkTimeoutMs)) {
+            throw closeForNetworkTimeout();
+        }
+    }
+
+    /** Closes the connection, as JDBC demands after a network timeout, and returns the error for the running call. */
+    SQLException closeForNetworkTimeout() {
+        SQLException error = Errors.networkTimeout(networkTimeoutMs);
+        closeFor(error);
+        return error;
+    }
+
     SQLException cancellation() {
         SQLException cause = closedBy;
         return cause != null ? Errors.closed(cause) : Errors.cancelled();

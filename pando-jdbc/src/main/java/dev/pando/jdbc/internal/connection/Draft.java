@@ -258,9 +258,9 @@ final class Draft implements Drafter {
     }
 
     @Override
-    public void whileWaiting() throws SQLException {
+    public void whileWaiting(long waitedNanos) throws SQLException {
         owner.touch();
-        limits.requireNotStopped();
+        limits.requireMayWait(waitedNanos);
     }
 
     @Override

@@ -126,14 +126,7 @@ final class Errors {
             case INTERRUPTED -> new SQLException("The thread was interrupted while the statement waited.", STOPPED);
             case CANCELLED -> limits.cancellation();
             case QUERY_TIMEOUT -> queryTimeout(limits.queryTimeoutSeconds());
-            case NETWORK_TIMEOUT -> {
-                SQLException error = new SQLTransientConnectionException(
-                        "The cluster has not responded within the network timeout of " + limits.networkTimeoutMs()
-                                + " ms.",
-                        UNAVAILABLE);
-                limits.closeFor(error);
-                yield error;
-            }
+            case NETWORK_TIMEOUT -> limits.closeForNetworkTimeout();
             case OUTAGE -> unavailable("The cluster has not responded.", view.readiness(), /* cause= */ null);
             case STOPPED -> new SQLNonTransientConnectionException("The member has stopped.", UNAVAILABLE);
             case COMMAND_FAILED -> ofMember(Objects.requireNonNull(cause), view.readiness());
@@ -144,6 +137,11 @@ final class Errors {
                 conflict("This process has lost the write lock during a migration, and another one has written since."
                         + " Run the migration again.");
         };
+    }
+
+    static SQLException networkTimeout(int timeoutMs) {
+        return new SQLTransientConnectionException(
+                "The cluster has not responded within the network timeout of " + timeoutMs + " ms.", UNAVAILABLE);
     }
 
     private static SQLException busy(String holdingMember) {

@@ -8,5 +8,5 @@ public interface Drafter {
     void beforeDrop();
 
     /** Called now and then while another thread has the connection. Throws to end the wait. */
-    void whileWaiting() throws SQLException;
+    void whileWaiting(long waitedNanos) throws SQLException;
 }

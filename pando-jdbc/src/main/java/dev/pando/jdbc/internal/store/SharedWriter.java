@@ -76,6 +76,7 @@ public final class SharedWriter {
 
     /** Returns with the mutex, once the state machine thread does not use the connection. Interrupts are postponed. */
     private void awaitConnection(Drafter borrower) throws SQLException {
+        long startNanos = System.nanoTime();
         boolean wasInterrupted = Thread.interrupted();
         try {
             while (true) {
@@ -87,7 +88,7 @@ public final class SharedWriter {
                 } catch (InterruptedException e) {
                     wasInterrupted = true;
                 }
-                borrower.whileWaiting();
+                borrower.whileWaiting(System.nanoTime() - startNanos);
             }
         } finally {
             if (wasInterrupted) {
