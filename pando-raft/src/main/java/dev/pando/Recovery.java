@@ -120,8 +120,9 @@ public interface Recovery extends AutoCloseable {
     }
 
     /**
-     * Makes {@link #run} skip at least this many indexes, also in a raw log or a clone. It then fails before it changes
-     * anything if a raw log has entries after its snapshot, because a log cannot have a gap.
+     * Makes {@link #run} skip at least this many indexes, also in a raw log or a clone. The options that this recovery
+     * was obtained from must have the cluster's state machines. {@link #run} fails before it changes anything if a raw
+     * log has entries after its snapshot, because a log cannot have a gap.
      *
      * @param indexes the least number of indexes to skip, up to 10<sup>15</sup>; 0 makes no request
      * @throws IllegalArgumentException if the number is out of range
@@ -137,16 +138,15 @@ public interface Recovery extends AutoCloseable {
      * the host crashes, the data belongs either to the old cluster or to one that cannot elect a leader yet; run the
      * recovery again. Afterwards, start the member with {@link RaftOptions#resume}.
      *
-     * <p>The new cluster skips terms, so that it repeats no fencing token of the lost entries. If the options that this
-     * recovery was obtained from have state machines, it also skips indexes: it applies the log to those state
-     * machines, and replaces the log by their snapshot. A map, lock table or queue must therefore be registered.
+     * <p>The new cluster skips terms, so that it repeats no fencing token of the lost entries. If the member has state
+     * machines, its first start also skips indexes: it applies the log to them, and replaces the log by their snapshot.
      *
      * <p>If disk space is short, the copy consists mostly of hard links. It then grows as the member compacts its log,
      * so delete it once the new cluster works.
      *
      * @return the location of the copy and the new cluster's id
-     * @throws InvalidDataException if a state machine has diverged, unless that is accepted, or if one that is needed
-     *     to skip indexes is missing or fails; nothing has changed
+     * @throws InvalidDataException if a state machine has diverged, unless that is accepted, or if one that
+     *     {@link #advanceIndexBy} needs is missing or fails; nothing has changed
      * @throws StorageFailedException if the disk fails or has no space for the copy; see {@link #skipCopy}
      */
     Recovered run();

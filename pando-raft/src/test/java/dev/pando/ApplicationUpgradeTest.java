@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.backup.BackupReader;
-import dev.pando.core.entry.EntryKind;
-import dev.pando.core.membership.Configuration;
 import dev.pando.testsupport.RealClock;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -14,7 +12,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,7 +101,7 @@ final class ApplicationUpgradeTest {
         }
     }
 
-    /** Reads the seeds from the log, because different terms alone would also give different numbers. */
+    /** Reads the seed from a backup, because different terms alone would also give different numbers. */
     private void assertHasOwnSeed(Member successor) throws IOException {
         Path later = dir.resolve("later-backup");
         try (PandoClient client = PandoClient.connect(List.of(successor.self().address()), RealClock.TIMEOUT);
@@ -112,16 +109,9 @@ final class ApplicationUpgradeTest {
             client.backup(out);
         }
         BackupReader.Summary original = BackupReader.check(BackupReader.Source.of(dir.resolve("backup")));
-        List<Long> seeds = new ArrayList<>();
-        BackupReader.check(BackupReader.Source.of(later), entry -> {
-            if (entry.kind() == EntryKind.CONFIG && entry.term() > original.lastTerm()) {
-                seeds.add(
-                        Configuration.decode(entry.payload()).machines().get(0).seed());
-            }
-        });
-        assertThat(seeds)
-                .isNotEmpty()
-                .doesNotContain(0L, original.machines().get(0).seed());
+        BackupReader.Summary own = BackupReader.check(BackupReader.Source.of(later));
+        assertThat(own.machines().get(0).seed())
+                .isNotIn(0L, original.machines().get(0).seed());
     }
 
     @ParameterizedTest

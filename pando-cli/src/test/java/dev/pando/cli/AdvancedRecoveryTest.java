@@ -14,7 +14,6 @@ import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.StateMachine;
 import dev.pando.cli.support.PandoFacade;
-import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.testsupport.RealClock;
@@ -69,14 +68,14 @@ final class AdvancedRecoveryTest {
     }
 
     @Test
-    void planNamesTheRecipesWhoseTokensTheRecoveryRaises() {
+    void recipesIssueHigherTokensAfterARecovery() {
         String address = ports.address();
         try (Member member = RECIPES.dataDir(data()).start(address)) {
             ReplicatedMap.of(member, "data").put("key", new byte[1]);
         }
 
         assertThat(recover()).isZero();
-        assertThat(cli.out()).contains("skips indexes, so that the new versions and fencing tokens of 'data', 'locks'");
+        assertThat(cli.out()).contains("the first start skips indexes");
         assertThat(recover("--json", ADVANCE_FLAG)).isZero();
         assertThat(cli.out()).contains("\"needAdvance\":[\"data\",\"locks\"],\"advanceIndexBy\":1000000000");
         assertThat(recover("--give-up-old", "--yes")).isZero();
@@ -87,16 +86,21 @@ final class AdvancedRecoveryTest {
     }
 
     @Test
-    void planForACounterSkipsNoIndexes() {
-        try (Member member = ReplicatedCounter.register(Raft.options(), "ids")
-                .dataDir(data())
-                .start(":0")) {
-            ReplicatedCounter.of(member, "ids").add(1);
+    void ownStateMachineBesideRecipesSeesHigherIndexesAfterARecovery() {
+        MachineType<String, String> type = new MachineType<>("tenant", Codec.strings(), Codec.strings());
+        RaftOptions application = RECIPES.machineInDirectory(type, Tenant::new).dataDir(data());
+        String address = ports.address();
+        try (Member member = application.start(address)) {
+            ReplicatedMap.of(member, "data").put("key", new byte[1]);
+            member.machine(type).submit("x");
         }
 
-        assertThat(recover()).isZero();
+        assertThat(recover("--give-up-old", "--yes")).isZero();
 
-        assertThat(cli.out()).doesNotContain("skips");
+        try (Member member = application.resume(address)) {
+            assertThat(member.machine(type).submit("y")).isEqualTo("none/x none/y ");
+            assertKeepsTheDataAndIssuesHighTokens(member);
+        }
     }
 
     @Test

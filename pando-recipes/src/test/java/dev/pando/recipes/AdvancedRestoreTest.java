@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CompactedException;
-import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
@@ -218,16 +217,18 @@ final class AdvancedRestoreTest {
     }
 
     @Test
-    void recoveryWithoutTheRecipesIsRejected() throws Exception {
+    void recoveryWithoutTheRecipesRepeatsNoToken() throws Exception {
         Member old = keep(options("old").start(LISTEN));
-        issueTokens(old);
+        long highest = Collections.max(issueTokens(old));
         old.close();
+        long lostEntries = 1_000_000;
 
         try (Recovery recovery = Raft.options().dataDir(dir.resolve("old")).recovery()) {
-            assertThatExceptionOfType(InvalidDataException.class)
-                    .isThrownBy(recovery::run)
-                    .withMessageContaining("Register the same state machines");
+            recovery.run();
         }
+
+        Member recovered = keep(options("old").resume(LISTEN));
+        assertThat(Collections.min(issueTokens(recovered))).isGreaterThan(highest + lostEntries);
     }
 
     @Test

@@ -248,7 +248,7 @@ final class MembershipMutants {
             Mutant.of(
                     "s10-former-address-is-not-asked",
                     "A member that restarts at a new address participates without probing its former address.",
-                    RAFT.edit("runtime/bootstrap/MemberBootstrap", "former != null", "false")),
+                    RAFT.edit("runtime/bootstrap/StartChecks", "former != null", "false")),
             Mutant.of(
                     "s5-lost-acknowledgements-count",
                     "A follower's loss of acknowledged entries is ignored.",

@@ -5,7 +5,6 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.cli.support.Recipe;
-import dev.pando.cli.support.TerminalText;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.offline.HostRecovery;
@@ -13,18 +12,15 @@ import dev.pando.runtime.offline.LocalRecovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The option {@code --advance-index} of {@code pando recover}, and what the plan says about it. */
 final class AdvanceOption {
-    private static final int MAX_NAMES = 5;
-
     @Option(
             names = "--advance-index",
             paramLabel = "N",
-            description = "Skip at least N indexes, also in a raw log. With a map, lock table or queue, a recovery"
-                    + " skips enough indexes by itself.")
+            description = "Skip at least N indexes, also in a raw log. With state machines, the first start after a"
+                    + " recovery skips enough indexes by itself.")
     private long indexes;
 
     boolean isGiven() {
@@ -41,7 +37,7 @@ final class AdvanceOption {
             recovery.advanceIndexBy(indexes);
         }
         if (recovery instanceof LocalRecovery local) {
-            RaftOptions recipes = local.skipsIndexes() ? recipesOf(local.machines()) : Raft.options();
+            RaftOptions recipes = isGiven() ? recipesOf(local.machines()) : Raft.options();
             local.prepareAdvance(recipes, System.currentTimeMillis());
         }
     }
@@ -63,18 +59,11 @@ final class AdvanceOption {
             return List.of("skips at least " + indexes + " indexes, so that new versions and fencing tokens are higher"
                     + " than those of the lost entries");
         }
-        List<String> names = needAdvance(machines);
-        if (!names.isEmpty()) {
-            return List.of("skips indexes, so that the new versions and fencing tokens of " + listOf(names)
-                    + " are higher than those of the lost entries");
+        if (machines.stream().allMatch(CatalogEntry::isRetired)) {
+            return List.of();
         }
-        boolean hasOwnMachines = machines.stream()
-                .anyMatch(machine ->
-                        !machine.isRetired() && Recipe.ofKind(machine.kind()).isEmpty());
-        return hasOwnMachines
-                ? List.of("the indexes of the lost entries would be used again; if your application uses them as"
-                        + " versions or fencing tokens, recover from the application, with RaftOptions.recovery")
-                : List.of();
+        return List.of("the first start skips indexes, so that new versions and fencing tokens are higher than those of"
+                + " the lost entries");
     }
 
     /** Returns the plan's lines for the groups of a host. */
@@ -107,13 +96,5 @@ final class AdvanceOption {
                 .map(CatalogEntry::name)
                 .distinct()
                 .toList();
-    }
-
-    private static String listOf(List<String> names) {
-        String first = names.stream()
-                .limit(MAX_NAMES)
-                .map(name -> "'" + TerminalText.escape(name) + "'")
-                .collect(Collectors.joining(", "));
-        return names.size() > MAX_NAMES ? first + " and others" : first;
     }
 }

@@ -10,7 +10,6 @@ import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.call.Futures;
@@ -22,7 +21,6 @@ import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.context.Quarantines;
 import dev.pando.runtime.env.AccessLifecycle;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
@@ -31,17 +29,16 @@ import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.env.PolicyRecord;
 import dev.pando.runtime.env.PolicyRequirement;
-import dev.pando.runtime.env.RollbackCheck;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.runtime.membership.DuplicateMemberCheck;
 import dev.pando.runtime.node.ConnectionAcceptor;
 import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.peer.Redial;
-import dev.pando.runtime.recovery.FirstStartCheck;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.runtime.statemachine.offline.Advance;
+import dev.pando.runtime.statemachine.offline.IndexAdvance;
+import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
@@ -52,10 +49,8 @@ import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -292,6 +287,10 @@ public final class MemberBootstrap {
                 }
                 checkMachines(found, path, backup != null);
             });
+            if (!options.machines().isEmpty() && IndexAdvance.isDue(identity, store.recoveredLog())) {
+                skipLostIndexes(store, directory.path(), environment.wallClockMs(loops.preallocator));
+                store = directory.reopenGroup(NodeConfig.GROUP);
+            }
             log.setTerm(store.recoveredHardState().term());
             if (!identity.equals(directory.identity().orElseThrow())) {
                 directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
@@ -340,6 +339,15 @@ public final class MemberBootstrap {
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());
             throw e;
+        }
+    }
+
+    private void skipLostIndexes(LogStore store, Path path, long nowMs) throws IOException {
+        MachineDirectories directories = new MachineDirectories(environment, path);
+        try (IndexAdvance indexes =
+                new IndexAdvance(ReplaySource.Purpose.FIRST_START, store, path, options, directories)) {
+            indexes.prepare(new Advance(0, nowMs), IndexAdvance.termBeforeRecovery(store.recoveredLog()));
+            indexes.writeTo(store);
         }
     }
 
@@ -497,9 +505,10 @@ public final class MemberBootstrap {
                 }
             });
         }
-        Runnable checked = afterChecks(node, resources, identity, begin);
+        StartChecks checks = new StartChecks(node, resources, identity, options);
+        Runnable checked = checks.afterChecks(begin);
         if (resumed) {
-            afterScreening(node, resources.store().recoveredLog(), checked);
+            checks.afterScreening(checked);
         } else {
             node.loop().execute(checked);
         }
@@ -509,80 +518,6 @@ public final class MemberBootstrap {
             return resumed ? participating : participating.thenCompose(done -> resources.voting());
         }
         return resumed || isTogether ? participating : resources.voting();
-    }
-
-    /** Runs a task on the node's loop, unless the member's peers show that its data is outdated. */
-    private void afterScreening(RaftNode node, StoredLog stored, Runnable task) {
-        List<String> peers = node.configuration().servers().stream()
-                .filter(server -> !server.id().equals(node.self()))
-                .map(Server::address)
-                .toList();
-        CompletableFuture<?> unused = environment
-                .screen(peers)
-                .thenRun(() -> node.loop().execute(() -> {
-                    RollbackCheck check = environment.rollbackCheck();
-                    if (check.rejectsOnlyVoter(stored, node.self())) {
-                        node.fail(check.failure());
-                    } else {
-                        task.run();
-                    }
-                }));
-    }
-
-    /** Returns a task that runs {@code begin} once the member has proved to be neither a copy nor a leftover. */
-    private Runnable afterChecks(RaftNode node, NodeResources resources, Identity identity, Runnable begin) {
-        String former = IdentityResolver.formerAddress(identity, resources.store());
-        // The peers of a recovered cluster may still belong to its predecessor. A fleet decides between rivals.
-        boolean checksHints = resources.descent().isEmpty() && environment.groupName() == null;
-        List<String> hints = checksHints ? resources.hints() : List.of();
-        DuplicateMemberCheck check = new DuplicateMemberCheck(
-                node.loop(),
-                environment.transport(),
-                identity,
-                Objects.requireNonNullElse(former, identity.advertised()),
-                hints,
-                resources.incarnation(),
-                config.electionTimeoutNanos());
-        boolean isOwnCluster = hasAlwaysBeenAlone(node, resources.store().recoveredLog());
-        if (isOwnCluster && options.peers().isEmpty()) {
-            check.requireOwnAddressAmongHints();
-        }
-        Runnable unlessDuplicate;
-        if (former != null) {
-            unlessDuplicate = () ->
-                    check.start(begin, node::fail, evidence -> Quarantines.stopDuplicate(node, resources, evidence));
-        } else if (mayBeTrial(node.configuration(), identity)) {
-            unlessDuplicate = () -> check.probeHints(begin, node::fail);
-        } else {
-            unlessDuplicate = begin;
-        }
-        if (environment.groupName() != null || identity.ancestry().unchecked() == 0) {
-            return unlessDuplicate;
-        }
-        return () -> FirstStartCheck.run(node, resources, identity.ancestry(), unlessDuplicate);
-    }
-
-    /**
-     * Returns whether a member knows of no other, or has run without a network. Any other restored member knows those
-     * of its backup, so it may restart with its usual options before the others have joined.
-     */
-    private static boolean hasAlwaysBeenAlone(RaftNode node, StoredLog stored) {
-        Collection<Server> servers = node.configuration().servers();
-        if (servers.size() != 1 || !node.configuration().contains(node.self())) {
-            return false;
-        }
-        boolean hadNoNetwork = servers.stream().map(Server::address).allMatch(NoNetwork.ADDRESS::equals);
-        boolean knowsNoOther = stored.snapshot().removed().isEmpty()
-                && stored.configurations().stream()
-                        .flatMap(at -> at.configuration().servers().stream())
-                        .allMatch(server -> server.id().equals(node.self()));
-        return hadNoNetwork || knowsNoOther;
-    }
-
-    /** With a list of peers, a restored cluster or a clone is exempt, because those peers may still run its source. */
-    private boolean mayBeTrial(Configuration configuration, Identity identity) {
-        boolean isOnlyVoter = configuration.voters().size() == 1 && configuration.isVoter(identity.member());
-        return isOnlyVoter && (options.peers().isEmpty() || ClusterOrigins.hasStartedEmpty(identity.cluster()));
     }
 
     /** Runs a task on the node's loop, unless a state machine's factory stops the member first. */

@@ -24,9 +24,11 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.evolution.CommandRandom;
-import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.runtime.statemachine.offline.Advance;
+import dev.pando.runtime.statemachine.offline.IndexAdvance;
+import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
@@ -74,7 +76,7 @@ public final class LocalRecovery implements Recovery {
     /** Null until {@link #run} has copied the data, because opening a store cleans up after a crash. */
     private @Nullable LogStore store;
 
-    /** The options whose state machines replay the log if the index is advanced. */
+    /** The options whose state machines replay the log if the user asks to skip indexes. */
     private RaftOptions application = Raft.options();
 
     private Advance advance = Advance.NONE;
@@ -294,31 +296,26 @@ public final class LocalRecovery implements Recovery {
     }
 
     /**
-     * Replays the log as {@link #run} will, and discards the result.
+     * If the user has asked to skip indexes, replays the log as {@link #run} will, and discards the result.
      *
      * @throws InvalidDataException if the index cannot be advanced
      */
     public void checkAdvance() throws IOException {
-        try (IndexAdvance indexes = newAdvance()) {
-            indexes.prepare();
+        if (!advance.isRequested()) {
+            return;
+        }
+        try (DataDirectory overlay = opened.openOverlay();
+                IndexAdvance indexes = newAdvance(overlay)) {
+            indexes.prepare(advance, lastTerm);
         }
     }
 
-    private IndexAdvance newAdvance() {
-        return new IndexAdvance(opened, level(), machines(), skipsIndexes() ? advance : Advance.NONE, application);
-    }
-
-    /**
-     * Returns whether {@link #run} skips indexes. It does if it has state machines to replay the log with. For a recipe
-     * whose tokens are indexes, it insists on that, and fails without them.
-     */
-    public boolean skipsIndexes() {
-        if (advance.isRequested()) {
-            return true;
-        }
-        boolean issuesIndexes =
-                machines().stream().anyMatch(entry -> !entry.isRetired() && MachineKinds.issuesIndexes(entry.kind()));
-        return !isClone && (issuesIndexes || !application.machines().isEmpty());
+    private IndexAdvance newAdvance(DataDirectory overlay) throws IOException {
+        Path path = opened.directory().path();
+        ReplayedDirectory replayed = opened.replayed();
+        MachineDirectories directories = new MachineDirectories(replayed.disk(), replayed.group(), path);
+        return new IndexAdvance(
+                ReplaySource.Purpose.RECOVERY, SurvivorLog.open(overlay), path, application, directories);
     }
 
     /** Returns the least disk space that the copy before the recovery needs. */
@@ -370,8 +367,12 @@ public final class LocalRecovery implements Recovery {
                 opened.close();
                 opened = onDisk.open();
             }
-            try (IndexAdvance indexes = newAdvance()) {
-                indexes.prepare();
+            if (!advance.isRequested()) {
+                return rewrite(lostAddresses, /* indexes= */ null);
+            }
+            try (DataDirectory overlay = opened.openOverlay();
+                    IndexAdvance indexes = newAdvance(overlay)) {
+                indexes.prepare(advance, lastTerm);
                 return rewrite(lostAddresses, indexes);
             }
         } catch (IOException e) {
@@ -382,7 +383,7 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
-    private Recovered rewrite(List<String> lostAddresses, IndexAdvance indexes) throws IOException {
+    private Recovered rewrite(List<String> lostAddresses, @Nullable IndexAdvance indexes) throws IOException {
         DataDirectory directory = opened.directory();
         Path aside = skipsCopy
                 ? directory.unusedCopyPath(COPY_SUFFIX)
@@ -396,7 +397,9 @@ public final class LocalRecovery implements Recovery {
         if (store == null) {
             store = SurvivorLog.open(directory); // only the new cluster may have a recreated vote
         }
-        indexes.writeTo(store);
+        if (indexes != null) {
+            indexes.writeTo(store);
+        }
         store.write(List.of(singleMemberWrite(store, cluster)));
         return new Recovered(cluster, aside);
     }

@@ -5,6 +5,7 @@ import dev.pando.backup.BackupWriter;
 import dev.pando.backup.ContentReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.runtime.statemachine.offline.StoredContentReader;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;

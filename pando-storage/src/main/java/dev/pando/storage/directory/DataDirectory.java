@@ -430,6 +430,16 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Closes a group's store and opens it again, so that {@link LogStore#recoveredLog} includes what was written. */
+    public LogStore reopenGroup(long group) throws IOException {
+        LogStore store = custom == null ? open.remove(group) : customLog;
+        customLog = null;
+        if (store != null) {
+            store.close();
+        }
+        return openGroup(group);
+    }
+
     /**
      * Scans a group's whole log in order to repair it. The group must stay closed during the repair.
      *

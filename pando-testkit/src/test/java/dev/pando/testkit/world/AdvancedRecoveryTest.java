@@ -12,6 +12,7 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.Recovery;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
@@ -19,6 +20,7 @@ import dev.pando.runtime.offline.LocalRecovery;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +28,10 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 final class AdvancedRecoveryTest {
     private static final long ADVANCE = 1_000_000_000;
+
+    /** The simulated clock starts at 0, so a start that follows it skips only this many indexes for certain. */
+    private static final long LEAST_BY_CLOCK = 100_000;
+
     private static final RaftOptions APPLICATION = Build.USUAL.apply(Raft.options());
 
     private static final class Survivor extends BuildsScenario {
@@ -43,13 +49,31 @@ final class AdvancedRecoveryTest {
         }
 
         void recover(RaftOptions application, int seed) {
+            recover(application, seed, recovery -> recovery.advanceIndexBy(ADVANCE));
+        }
+
+        private void recover(RaftOptions application, int seed, Consumer<Recovery> choice) {
             Path data = Path.of("/" + first.host());
             try (LocalRecovery recovery =
                     LocalRecovery.open(first.disk(), new SeededRandom(seed), data, ProtocolLevel.HIGHEST)) {
                 recovery.prepareAdvance(application, cluster.nowMillis());
-                recovery.advanceIndexBy(ADVANCE);
+                choice.accept(recovery);
                 recovery.run();
             }
+        }
+
+        /** Recovers without the state machines, as the CLI does. */
+        void recoverPlainly(int seed) {
+            recover(Raft.options(), seed, recovery -> {});
+        }
+
+        /** Returns whether the start has finished before the disk died. */
+        boolean startUntilStep(int step) {
+            first.disk().dieAtOperation(step);
+            first.start(MemberBootstrap.Intent.RESUME, List.of());
+            boolean isDone = !first.disk().isDead();
+            first.crash();
+            return isDone;
         }
 
         /** Returns whether the recovery has finished before the disk died. */
@@ -71,8 +95,8 @@ final class AdvancedRecoveryTest {
             return member(first);
         }
 
-        void assertServesBeyondTheSkippedIndexes() {
-            assertThat(resume().status().commitIndex()).isGreaterThan(ADVANCE);
+        void assertServesBeyond(long index) {
+            assertThat(resume().status().commitIndex()).isGreaterThan(index);
             assertThat(cluster.await(submit(first, A, "4"))).isEqualTo("4");
         }
     }
@@ -83,12 +107,57 @@ final class AdvancedRecoveryTest {
 
         survivor.recover(APPLICATION, /* seed= */ 1);
 
-        survivor.assertServesBeyondTheSkippedIndexes();
+        survivor.assertServesBeyond(ADVANCE);
         SimulatedMachine joiner = survivor.join(Build.USUAL, /* isReplica= */ false);
         assertThat(survivor.cluster.await(read(joiner, A))).isEqualTo("4");
         survivor.second.start(MemberBootstrap.Intent.RESUME, List.of());
         survivor.cluster.runFor(10_000);
         assertThat(survivor.second.member()).isNull();
+    }
+
+    @Test
+    void firstStartSkipsIndexesAndLaterStartsDoNot() {
+        Survivor survivor = new Survivor().stopAll();
+        survivor.recoverPlainly(/* seed= */ 1);
+
+        survivor.assertServesBeyond(LEAST_BY_CLOCK);
+        long index = member(survivor.first).status().commitIndex();
+        survivor.first.crash();
+
+        assertThat(survivor.resume().status().commitIndex()).isBetween(index, index + 10);
+        SimulatedMachine joiner = survivor.join(Build.USUAL, /* isReplica= */ false);
+        assertThat(survivor.cluster.await(read(joiner, A))).isEqualTo("4");
+    }
+
+    @Test
+    @Tag("slow")
+    void afterACrashAtAnyStepOfTheFirstStartTheNextOneSkipsIndexes() {
+        boolean isDone = false;
+        for (int step = 1; !isDone; step++) {
+            Survivor survivor = new Survivor().stopAll();
+            survivor.recoverPlainly(step);
+
+            isDone = survivor.startUntilStep(step);
+
+            survivor.assertServesBeyond(LEAST_BY_CLOCK);
+        }
+    }
+
+    @Test
+    void haltFailsTheFirstStartUntilACloneHasSkippedTheCommand() {
+        Survivor survivor = new Survivor();
+        long poison = survivor.haltWithPoison();
+        survivor.stopAll().recoverPlainly(/* seed= */ 1);
+
+        assertThat(survivor.first.start(MemberBootstrap.Intent.RESUME, List.of()))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContainingAll("after its recovery", "Correct the state machine");
+
+        survivor.recover(Raft.options(), /* seed= */ 2, Recovery::makeClone);
+        survivor.cluster.await(survivor.resume().skipAsync(poison));
+        survivor.cluster.runFor(1_000);
+        survivor.stopAll().recoverPlainly(/* seed= */ 3);
+        survivor.assertServesBeyond(LEAST_BY_CLOCK);
     }
 
     @Test
@@ -160,7 +229,7 @@ final class AdvancedRecoveryTest {
                 .isTrue();
 
         survivor.stopAll().recover(APPLICATION, -step);
-        survivor.assertServesBeyondTheSkippedIndexes();
+        survivor.assertServesBeyond(ADVANCE);
         if (leads) {
             return "leads";
         }

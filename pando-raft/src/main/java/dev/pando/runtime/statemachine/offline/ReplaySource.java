@@ -31,8 +31,13 @@ public record ReplaySource(Purpose purpose, String name, int level, List<Catalog
                 "recovered",
                 "stop the member, and recover it again",
                 "and run the recovery again before you start the member, which has already left its old cluster",
-                "The CLI has only maps, lock tables, queues and counters; recover anything else from the application,"
-                        + " with RaftOptions.recovery.");
+                "The CLI has only maps, lock tables, queues and counters; for anything else, omit --advance-index, or"
+                        + " use RaftOptions.recovery in the application."),
+        FIRST_START(
+                "started after its recovery",
+                "stop the member, and recover it again",
+                "and start the member again",
+                "The first start applies the log to them, so that it can skip the indexes of the lost entries.");
 
         final String participle;
 

@@ -1,4 +1,4 @@
-package dev.pando.runtime.offline;
+package dev.pando.runtime.statemachine.offline;
 
 import dev.pando.backup.ContentReader;
 import dev.pando.core.SnapshotPoint;
@@ -14,7 +14,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a stopped member's snapshot and all entries after it, committed or not. Not thread-safe. */
-final class StoredContentReader implements ContentReader {
+public final class StoredContentReader implements ContentReader {
     private static final int READ_BYTES = 1 << 20;
 
     private final LogStore store;
@@ -24,7 +24,7 @@ final class StoredContentReader implements ContentReader {
     /** The index of the first entry that is not in {@link #batch} yet. */
     private long nextIndex;
 
-    StoredContentReader(LogStore store) throws IOException {
+    public StoredContentReader(LogStore store) throws IOException {
         this.store = store;
         this.snapshot = FileSnapshotStore.of(store).open();
         this.nextIndex = snapshot().index() + 1;
