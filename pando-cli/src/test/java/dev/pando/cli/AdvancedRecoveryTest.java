@@ -2,11 +2,14 @@ package dev.pando.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.Host;
+import dev.pando.InvalidDataException;
 import dev.pando.MachineContext;
+import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.Raft;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AdvancedRecoveryTest {
     private static final long ADVANCE = 1_000_000_000;
     private static final String ADVANCE_FLAG = "--advance-index=" + ADVANCE;
+    private static final String POISON = "poison";
     private static final RaftOptions RECIPES =
             ReplicatedLock.register(ReplicatedMap.register(Raft.options(), "data"), "locks");
 
@@ -104,6 +108,24 @@ final class AdvancedRecoveryTest {
     }
 
     @Test
+    void haltKeepsRecipesFromStartingWithOldTokensUnlessTheyAreAClone() {
+        MachineType<String, String> type = new MachineType<>("tenant", Codec.strings(), Codec.strings());
+        RaftOptions application = RECIPES.machineInDirectory(type, Tenant::new).dataDir(data());
+        String address = ports.address();
+        try (Member member = application.start(address)) {
+            assertThatThrownBy(() -> member.machine(type).submit(POISON)).isInstanceOf(MachineHaltedException.class);
+        }
+        assertThat(recover("--give-up-old", "--yes")).isZero();
+
+        assertThatThrownBy(() -> application.resume(address))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContainingAll("after its recovery", "Correct the state machine");
+
+        assertThat(recover("--clone", "--yes")).isZero();
+        application.resume(address).close();
+    }
+
+    @Test
     void rawLogAndANegativeNumberAreRejectedEvenInThePlan() {
         try (Member member = Raft.options().dataDir(data()).start(":0")) {
             member.log().append(new byte[1]);
@@ -151,6 +173,9 @@ final class AdvancedRecoveryTest {
 
         @Override
         public String apply(CommandContext context, String command) {
+            if (command.equals(POISON)) {
+                throw new IllegalStateException("a bug");
+            }
             state += group + "/" + command + " ";
             return state;
         }

@@ -346,7 +346,16 @@ public final class MemberBootstrap {
         MachineDirectories directories = new MachineDirectories(environment, path);
         try (IndexAdvance indexes =
                 new IndexAdvance(ReplaySource.Purpose.FIRST_START, store, path, options, directories)) {
-            indexes.prepare(new Advance(0, nowMs), IndexAdvance.termBeforeRecovery(store.recoveredLog()));
+            try {
+                indexes.prepare(new Advance(0, nowMs), IndexAdvance.termBeforeRecovery(store.recoveredLog()));
+            } catch (InvalidDataException e) {
+                if (!indexes.mayBeLeftOut()) {
+                    throw e;
+                }
+                log.warn("A command halts a state machine, so this member uses the indexes of the lost entries again."
+                        + " If your code uses indexes as tokens, end the halt, stop the member, and recover it again.");
+                return;
+            }
             indexes.writeTo(store);
         }
     }

@@ -144,17 +144,13 @@ final class AdvancedRecoveryTest {
     }
 
     @Test
-    void haltFailsTheFirstStartUntilACloneHasSkippedTheCommand() {
+    void haltedMemberStartsSoThatItsCommandCanBeSkipped() {
         Survivor survivor = new Survivor();
         long poison = survivor.haltWithPoison();
         survivor.stopAll().recoverPlainly(/* seed= */ 1);
 
-        assertThat(survivor.first.start(MemberBootstrap.Intent.RESUME, List.of()))
-                .isInstanceOf(InvalidDataException.class)
-                .hasMessageContainingAll("after its recovery", "Correct the state machine");
-
-        survivor.recover(Raft.options(), /* seed= */ 2, Recovery::makeClone);
         survivor.cluster.await(survivor.resume().skipAsync(poison));
+
         survivor.cluster.runFor(1_000);
         survivor.stopAll().recoverPlainly(/* seed= */ 3);
         survivor.assertServesBeyond(LEAST_BY_CLOCK);

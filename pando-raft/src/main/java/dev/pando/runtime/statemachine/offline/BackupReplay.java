@@ -6,6 +6,7 @@ import dev.pando.RegisteredMachine;
 import dev.pando.backup.ContentReader;
 import dev.pando.core.Ready;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
@@ -77,6 +78,7 @@ public final class BackupReplay implements AutoCloseable {
     private AppliedState state = AppliedState.beginning();
     private ResultCache results = new ResultCache();
     private boolean hasEventSnapshot;
+    private boolean hasHalted;
 
     public BackupReplay(ReplaySource source, RaftOptions options, MachineDirectories directories) {
         this.directories = directories;
@@ -122,6 +124,11 @@ public final class BackupReplay implements AutoCloseable {
                 create(id, "with id " + id);
             }
         }
+    }
+
+    /** Returns whether {@link #run} has failed because a state machine could not apply an entry. */
+    boolean hasHalted() {
+        return hasHalted;
     }
 
     private void endBatch() {
@@ -312,6 +319,7 @@ public final class BackupReplay implements AutoCloseable {
                 machine.applyTimer(entry, catalogs);
             }
         } catch (Exception | Error e) {
+            hasHalted = true;
             throw machineFailed(machine, "apply entry " + entry.index() + " in " + machine.lastCall(), e);
         }
     }
@@ -419,7 +427,12 @@ public final class BackupReplay implements AutoCloseable {
     /** Returns the point of a snapshot that holds this state and covers the log up to a later index. */
     private SnapshotPoint pointAt(long index) {
         SnapshotPoint last = state.point();
-        return new SnapshotPoint(index, last.term(), last.timeMs(), last.configuration(), last.removed());
+        ConfigurationAt configuration = last.configuration();
+        if (configuration.index() == last.index()) {
+            // The entry of a recovery stays the last one, which shows that the new cluster has not served yet.
+            configuration = new ConfigurationAt(index, configuration.configuration());
+        }
+        return new SnapshotPoint(index, last.term(), last.timeMs(), configuration, last.removed());
     }
 
     /** Stores the state as a snapshot that covers the log up to a later index, and begins the log after that. */

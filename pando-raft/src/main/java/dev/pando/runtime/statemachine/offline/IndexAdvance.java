@@ -7,6 +7,7 @@ import dev.pando.core.TermRun;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.storage.LogStore;
@@ -94,6 +95,16 @@ public final class IndexAdvance implements AutoCloseable {
         replay.run();
         replay.requireAllMachines();
         replay.advanceTo(lastIndex);
+    }
+
+    /**
+     * Returns whether the member may start although {@link #prepare} has failed. Only a running cluster can skip a command
+     * that halts a state machine. A recipe would issue its tokens again meanwhile, so it rules that start out.
+     */
+    public boolean mayBeLeftOut() {
+        boolean issuesTokens = source.machines().stream()
+                .anyMatch(entry -> !entry.isRetired() && MachineKinds.issuesIndexes(entry.kind()));
+        return replay.hasHalted() && !issuesTokens;
     }
 
     /** Replaces a store's snapshot and log by the prepared state. */
