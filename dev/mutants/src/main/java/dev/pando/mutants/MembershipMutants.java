@@ -228,13 +228,17 @@ final class MembershipMutants {
                             if (store == null) {
                                 store = SurvivorLog.open(directory); // only the new cluster may have a recreated vote
                             }
-                            indexes.writeTo(store);
+                            if (indexes != null) {
+                                indexes.writeTo(store);
+                            }
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             """, """
                             if (store == null) {
                                 store = SurvivorLog.open(directory);
                             }
-                            indexes.writeTo(store);
+                            if (indexes != null) {
+                                indexes.writeTo(store);
+                            }
                             store.write(List.of(singleMemberWrite(store, cluster)));
                             directory.save(recoveredIdentity(cluster, lostAddresses));
                             """)),
