@@ -515,7 +515,7 @@ public final class MemberBootstrap {
             });
         }
         StartChecks checks = new StartChecks(node, resources, identity, options);
-        Runnable checked = checks.afterChecks(begin);
+        Runnable checked = checks.afterChecks(intent, begin);
         if (resumed) {
             checks.afterScreening(checked);
         } else {

@@ -59,7 +59,7 @@ final class StartChecks {
     }
 
     /** Returns a task that runs {@code begin} once the member has proved to be neither a copy nor a leftover. */
-    Runnable afterChecks(Runnable begin) {
+    Runnable afterChecks(MemberBootstrap.Intent intent, Runnable begin) {
         String former = IdentityResolver.formerAddress(identity, resources.store());
         // The peers of a recovered cluster may still belong to its predecessor. A fleet decides between rivals.
         boolean checksHints = resources.descent().isEmpty() && environment.groupName() == null;
@@ -72,8 +72,9 @@ final class StartChecks {
                 hints,
                 resources.incarnation(),
                 resources.config().electionTimeoutNanos());
-        boolean isOwnCluster = hasAlwaysBeenAlone();
-        if (isOwnCluster && options.peers().isEmpty()) {
+        boolean isToJoin =
+                intent == MemberBootstrap.Intent.JOIN && options.peers().isEmpty();
+        if (isToJoin && hasAlwaysBeenAlone()) {
             check.requireOwnAddressAmongHints();
         }
         Runnable unlessDuplicate;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.RaftException;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,6 +125,20 @@ final class ReusedAddressTest {
         live.run(live.machines.get(2));
 
         cluster.runUntil(() -> live.machines.stream().allMatch(SimulatedMachine::isReady), 60_000, "all are ready");
+    }
+
+    @Test
+    void aSeedRestartsAlthoughItKnowsTheAddressOfAMemberThatHasNotJoined() {
+        SimulatedMachine seed = live.machines.get(0);
+        seed.tune(options -> options); // without the list of peers
+        seed.start(MemberBootstrap.Intent.START, List.of());
+        cluster.runUntil(seed::isReady, 60_000, "the seed is ready");
+        seed.kill();
+
+        seed.start(MemberBootstrap.Intent.START, List.of(live.machines.get(1).address()));
+        cluster.runFor(10_000);
+
+        assertThat(seed.isReady()).isTrue();
     }
 
     @Test
