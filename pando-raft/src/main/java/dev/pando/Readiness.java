@@ -73,7 +73,8 @@ public record Readiness(State state, String reason) {
         STUCK,
         /**
          * The application's release cannot use the rows of a service's table, or has other settings for dates than its
-         * SQLite database. Other members list this one as stuck.
+         * SQLite database. Other members then list this one as stuck. A starting member is also in this state while
+         * its release lacks a scheduled command or an outbox with messages.
          *
          * @since 0.7
          */

@@ -320,7 +320,8 @@ public record Status(
             MISMATCH,
 
             /**
-             * The leader has failed to deliver a message from a service's outbox. Ends once all failed ones are delivered.
+             * The leader has failed to deliver a message from a service's outbox, or a delivery hangs. Ends once all
+             * failed ones are delivered or dropped.
              *
              * @since 0.7
              */

@@ -39,6 +39,7 @@ import dev.pando.cli.remote.SkipCommand;
 import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
+import dev.pando.cli.service.AgendaCommand;
 import dev.pando.cli.service.BrowseCommand;
 import dev.pando.cli.service.CallCommand;
 import dev.pando.cli.service.ExportSqliteCommand;
@@ -66,7 +67,7 @@ final class Commands {
     /** The built-in commands. A new one also needs a line in {@link Overview}. */
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
-        counter call rows sql status members leave remove transfer reconfigure skip postpone-deadline
+        counter call rows sql agenda status members leave remove transfer reconfigure skip postpone-deadline
         retire replace-state dismiss-alarm groups replace recover give-up-old backup export-sqlite
         compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
@@ -168,6 +169,7 @@ final class Commands {
             case "replace" -> new MemberCommand.Replace(environment);
             case "recover" -> new RecoverCommand(environment);
             case "backup" -> new BackupCommand(environment);
+            case "agenda" -> new AgendaCommand(environment);
             case "export-sqlite" -> new ExportSqliteCommand(environment);
             case "compact" -> new CompactCommand(environment);
             case "verify" -> new VerifyCommand(environment);

@@ -37,6 +37,7 @@ final class Overview {
           call         Run a command or a query, or list them
           rows         Print the rows of a table
           sql          Run a read-only SQL statement
+          agenda       List, retry or drop scheduled commands and undelivered messages
         Coordinate:
           lock         Run a command while holding a lock
           locks        List the held locks and elections, and their waiters

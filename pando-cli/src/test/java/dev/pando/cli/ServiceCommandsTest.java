@@ -2,8 +2,11 @@ package dev.pando.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
+import dev.pando.NotDoneException;
+import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.cli.output.Json;
@@ -13,10 +16,13 @@ import dev.pando.service.Query;
 import dev.pando.service.Service;
 import dev.pando.service.Table;
 import dev.pando.service.Tables;
+import dev.pando.service.tools.AgendaRequests;
+import dev.pando.service.tools.RemoteService;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +92,11 @@ final class ServiceCommandsTest {
         RaftOptions options = declare("poll")
                 .transactional(Tables.onHeap(TALLY))
                 .onCommand(Vote.class, (tx, vote) -> tx.update(TALLY, vote.choice(), 0, n -> n + checked(vote)))
-                .onVoidCommand(Reset.class, (tx, reset) -> tx.remove(TALLY, "tea"))
+                .onVoidCommand(Reset.class, (tx, reset) -> {
+                    tx.remove(TALLY, "tea");
+                    tx.schedule("first", Instant.parse("2999-01-01T00:00:00Z"), new Vote("tea", 1));
+                    tx.schedule("second", Instant.parse("2999-01-02T00:00:00Z"), new Reset());
+                })
                 .onQuery(
                         Votes.class,
                         (tx, query) -> tx.get(TALLY, query.choice()).orElseThrow())
@@ -117,6 +127,53 @@ final class ServiceCommandsTest {
     private String output(String... words) {
         assertThat(run(words)).as(cli.err()).isZero();
         return cli.out().strip().replace('"', '\'');
+    }
+
+    @Test
+    void agendaListsRetriesAndDropsWaitingWork() {
+        output("call", "poll", "reset");
+
+        assertThat(output("agenda", "poll").lines())
+                .containsExactly(
+                        "timer/first  vote  2999-01-01T00:00:00Z  {'choice':'tea','count':1}",
+                        "timer/second  reset  2999-01-02T00:00:00Z  {}");
+        assertThat(output("agenda", "poll", "retry", "--json")).isEqualTo("{'retried':true}");
+        assertThat(output("agenda", "poll", "drop", "--named", "vote")).isEqualTo("dropped 1");
+        assertThat(run("agenda", "poll", "drop", "timer/first", "timer/second")).isOne();
+        assertThat(cli.err()).contains("1 of the keys");
+        assertThat(output("agenda", "poll")).isEmpty();
+    }
+
+    @Test
+    void agendaRejectsMistakes() {
+        assertThat(run("agenda", "poll", "drop")).isEqualTo(2);
+        assertThat(run("agenda", "poll", "drop", "first")).isEqualTo(2);
+        assertThat(cli.err()).contains("timer/ID");
+        assertThat(run("agenda", "total", "retry")).isEqualTo(2);
+        assertThat(cli.err()).contains("is not transactional");
+    }
+
+    @Test
+    void operatorsCommandDoesNotHaltAServiceOnTheHeap() {
+        try (PandoClient client = PandoClient.connect(member.self().address())) {
+            assertThatThrownBy(() -> new RemoteService(client, "total").submit(AgendaRequests.retry()))
+                    .isInstanceOf(NotDoneException.class);
+        }
+
+        assertThat(output("call", "total", "vote", TWO_TEAS)).isEqualTo("2");
+    }
+
+    @Test
+    void agendaNeedsTheRoleAdmin() throws IOException {
+        member.close();
+        startGranting("write");
+
+        assertThat(run("agenda", "poll")).isNotZero();
+        assertThat(cli.err()).contains("admin");
+        try (PandoClient client = PandoClient.connect(member.self().address())) {
+            assertThatThrownBy(() -> new RemoteService(client, "poll").submit(AgendaRequests.retry()))
+                    .hasMessageContaining("admin");
+        }
     }
 
     @Test

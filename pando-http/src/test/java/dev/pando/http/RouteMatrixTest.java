@@ -64,7 +64,8 @@ class RouteMatrixTest {
             read one POST /services/a-bank/queries/balance /services/a-bank/queries/echo
             write one POST /services/a-bank/commands/deposit /services/a-bank/commands/withdraw
             admin one POST /services/a-bank/commands/close /services/{name}/rows /services/{name}/sql
-            admin one GET /services/{name}/tables
+            admin one GET /services/{name}/tables /services/{name}/agenda
+            admin one POST /services/{name}/agenda/retry /services/{name}/agenda/drop
             """;
 
     @TempDir

@@ -7,16 +7,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.http.request.DecodedBodies;
 import dev.pando.internal.limit.HeapLimit;
+import dev.pando.service.Command;
 import dev.pando.service.Service;
+import dev.pando.service.Tables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +58,41 @@ final class ServiceRoutesTest {
         assertThat(post("queries/balance?consistency=lease", OF_ANN).text()).isEqualTo("5");
         assertThat(post("commands/close", OF_ANN).status()).isEqualTo(204);
         assertThat(post("queries/balance", OF_ANN).text()).isEqualTo("0");
+    }
+
+    record Remind(String who) implements Command<Void> {}
+
+    @Test
+    void agendaIsListedRetriedAndDropped() {
+        Service reminders = Service.named("reminders").command("remind", Remind.class);
+        RaftOptions options = reminders
+                .transactional(Tables.onHeap())
+                .onVoidCommand(
+                        Remind.class, (tx, it) -> tx.schedule(it.who(), Instant.parse("2999-01-01T00:00:00Z"), it))
+                .register(Raft.options());
+        try (Member other = options.ephemeral().start(":0");
+                HttpServer served = HttpServer.start(other, ":0", reminders)) {
+            Client admin = new Client(served);
+            String agenda = "/services/reminders/agenda";
+            reminders.of(other).submit(new Remind("ann"));
+            reminders.of(other).submit(new Remind("bo"));
+
+            JsonNode first = admin.get(agenda + "?limit=1").json();
+            JsonNode second =
+                    admin.get(agenda + "?after=" + first.path("next").asText()).json();
+
+            assertThat(first.path("items"))
+                    .isEqualTo(json("[{'key': 'timer/ann', 'name': 'remind', 'time': '2999-01-01T00:00:00Z',"
+                            + " 'content': {'who': 'ann'}}]"));
+            assertThat(second.path("items").findValuesAsText("key")).containsExactly("timer/bo");
+            assertThat(OpenApi.of(admin).violations("AgendaPage", second)).isEmpty();
+            assertThat(admin.get(agenda + "?after=x").status()).isEqualTo(400);
+            assertThat(admin.postJson(agenda + "/retry", "{}").status()).isEqualTo(204);
+            assertThat(Stream.of("timer/ann", "timer/ann", "ann")
+                            .map(key -> admin.postJson(agenda + "/drop", "{\"key\": \"" + key + "\"}"))
+                            .map(Client.Response::status))
+                    .containsExactly(204, 404, 400);
+        }
     }
 
     @Test

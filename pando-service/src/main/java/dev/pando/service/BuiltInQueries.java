@@ -5,13 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.ConcurrentQueryable;
 import dev.pando.OverloadedException;
-import dev.pando.service.agenda.StoredAgenda;
+import dev.pando.service.agenda.AgendaListing;
+import dev.pando.service.agenda.StoredOutboxes;
 import dev.pando.service.keys.UsedKey;
 import dev.pando.service.store.Browsable;
 import dev.pando.service.store.Browse;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.RowPage;
 import dev.pando.service.store.SharedStore;
+import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.JsonService;
@@ -83,6 +85,11 @@ final class BuiltInQueries {
             case BuiltIn.FIND_KEY -> beginLookup(ExactJson.convert(query.arguments(), KeyLookup.class));
             case BuiltIn.BROWSE ->
                 store instanceof Browsable browsable ? beginBrowse(query, browsable) : rejection(notBrowsable());
+            case AgendaRequests.LIST ->
+                store instanceof EffectStore<?, ?> effects && effects.hasAgenda()
+                        ? beginAgenda(query, effects)
+                        : rejection("The " + service
+                                + " is not transactional, so it has no scheduled commands or outboxes.");
             case BuiltIn.AWAIT_TURN -> ExactJson::object;
             default -> rejection("This member's release of Pando does not know the built-in query. Upgrade it.");
         };
@@ -106,7 +113,11 @@ final class BuiltInQueries {
 
     private <V> ConcurrentQueryable.Read<JsonNode> beginDescribe(EffectStore<?, V> store) {
         return store.beginRead(
-                state -> ExactJson.treeOf(describe(store, new StoredAgenda(store.agendaOf(state)).backlog())));
+                state -> ExactJson.treeOf(describe(store, new StoredOutboxes(store.agendaOf(state)).backlog())));
+    }
+
+    private static <V> ConcurrentQueryable.Read<JsonNode> beginAgenda(BuiltIn query, EffectStore<?, V> store) {
+        return store.beginRead(state -> AgendaRequests.resultOf(query, new AgendaListing(store.agendaOf(state))));
     }
 
     private Overview describe(Object store, @Nullable Long outboxBacklog) {

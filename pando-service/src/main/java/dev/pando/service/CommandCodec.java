@@ -4,6 +4,7 @@ import dev.pando.AccessRole;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.service.keys.RequestKey;
+import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.Frame;
@@ -31,8 +32,14 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
         }
     }
 
+    /** An operator's command. It never decodes, so that only the leader of a transactional service can run it. */
+    record OfTool(BuiltIn command) implements Command<Object> {}
+
     @Override
     public byte[] encode(Command<?> command) {
+        if (command instanceof OfTool tool) {
+            return Frame.encode(tool.command());
+        }
         if (command instanceof Keyed keyed) {
             return typeOf(keyed.command()).encode(Frame.KEYED, keyed.key().encode(), keyed.command());
         }
@@ -68,7 +75,7 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
 
     @Override
     public void checkNew(byte[] command) {
-        if (Exponents.mayExceedLimit(command)) {
+        if (!Frame.isBuiltIn(command) && Exponents.mayExceedLimit(command)) {
             RequestType type = typeIn(service, command);
             int start = Frame.headerOffset(command) + (Frame.keyOf(command) == null ? 0 : RequestKey.BYTES);
             type.body().checkNew(Arrays.copyOfRange(command, start, command.length));
@@ -78,7 +85,7 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
     @Override
     public int requiredVersion(Command<?> command) {
         Command<?> declared = Keyed.withoutKey(command);
-        return typeOf(declared).requiredVersion(declared);
+        return declared instanceof OfTool ? 0 : typeOf(declared).requiredVersion(declared);
     }
 
     /**
@@ -93,7 +100,11 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
             if (BuiltIn.FIND_KEY.equals(builtIn)) {
                 return roleOf(ExactJson.convert(ExactJson.parse(Frame.readJson(bytes)), KeyLookup.class));
             }
-            return BuiltIn.BROWSE.equals(builtIn) ? AccessRole.ADMIN : usual;
+            boolean revealsData = BuiltIn.BROWSE.equals(builtIn) || AgendaRequests.LIST.equals(builtIn);
+            return revealsData ? AccessRole.ADMIN : usual;
+        }
+        if (Frame.isBuiltIn(encoded)) {
+            return AccessRole.ADMIN;
         }
         return Objects.requireNonNullElse(typeIn(service, encoded).role(), usual);
     }
@@ -107,6 +118,9 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
 
     @Override
     public String auditAction(byte[] encoded) {
+        if (Frame.isBuiltIn(encoded)) {
+            return Frame.nameOf(encoded).equals(AgendaRequests.DROP) ? "agenda drop" : "agenda retry";
+        }
         return "submit " + typeIn(service, encoded).name();
     }
 

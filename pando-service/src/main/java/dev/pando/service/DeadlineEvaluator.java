@@ -114,6 +114,11 @@ final class DeadlineEvaluator<W, V> {
         backoffMs = 0;
     }
 
+    void retryNow() {
+        endBackoff();
+        stateChanged();
+    }
+
     void beginBatch(TransactionBatch batch) {
         stateChanged();
         lockWaitMs = 0;
@@ -287,7 +292,10 @@ final class DeadlineEvaluator<W, V> {
         if (failedRow == null || row == null) {
             startBackoff(batch, run);
         }
-        failedRow = row;
+        boolean wasPassedOver = row != null && failedRow != null && Arrays.compareUnsigned(row, failedRow) < 0;
+        if (!wasPassedOver) {
+            failedRow = row;
+        }
         stateChanged();
         String summary =
                 deadlines.noun() + " of " + service + " failed, and changed nothing. Commands continue, and the"

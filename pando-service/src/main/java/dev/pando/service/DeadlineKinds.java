@@ -24,6 +24,10 @@ final class DeadlineKinds<W, V> {
         kinds.forEach(DeadlineEvaluator::endBackoff);
     }
 
+    void retryNow() {
+        kinds.forEach(DeadlineEvaluator::retryNow);
+    }
+
     void afterChange() {
         kinds.forEach(DeadlineEvaluator::afterChange);
     }

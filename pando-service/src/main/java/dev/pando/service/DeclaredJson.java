@@ -8,6 +8,7 @@ import dev.pando.Machine;
 import dev.pando.Member;
 import dev.pando.Queries;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.JsonService;
@@ -149,6 +150,14 @@ record DeclaredJson(Service service) implements JsonService {
         private Query<?> queryOf(String name, byte[] json) {
             return (Query<?>)
                     service.declarations().request(name, Query.class).body().decodeTyped(json, /* isRounded= */ false);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> submit(BuiltIn command) {
+            LockWaits waits = new LockWaits(service, machine, queries);
+            return Futures.convert(
+                    () -> waits.submitInAnyOrder(new CommandCodec.OfTool(command)),
+                    outcome -> AgendaRequests.resultIn(encode(AgendaRequests.OUTCOME, outcome)));
         }
 
         @Override

@@ -1,39 +1,58 @@
 package dev.pando.service;
 
-import dev.pando.service.agenda.StoredAgenda;
+import dev.pando.internal.service.SideTask;
+import dev.pando.service.agenda.StoredOutboxes.Waiting;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers some committed messages of an outbox in order, on a thread of its own. It stops once the leader's batches no
- * longer confirm it, because another member may then lead, and deliver the same messages. Thread-safe.
+ * Delivers some committed messages of an outbox in order, on a thread of its own. It is cancelled when the leadership
+ * ends. A leader that has lost contact learns that late, so the round also stops once no batch confirms it. Thread-safe.
  */
-final class DeliveryRound implements Runnable {
+final class DeliveryRound implements SideTask {
     private static final long CONFIRMED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A round ends once its failed retries have taken this long, so that new messages need not wait for them all. */
+    private static final long MAX_FAILED_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final OutboxRoute<?> route;
-    private final List<StoredAgenda.Waiting> messages;
+    private final List<Waiting> messages;
+    private final LongSupplier clock;
     private final Queue<Attempted> attempted = new ConcurrentLinkedQueue<>();
+
+    /** The numbers of the messages that an operator has dropped. Guarded by this. */
+    private final Set<Long> dropped = new HashSet<>();
 
     private volatile long confirmedNanos;
     private volatile boolean isDone;
-
-    /** Null unless a delivery is running. Guarded by this. */
-    private @Nullable Thread thread;
+    private volatile boolean isSettled;
 
     /** Guarded by this. */
-    private boolean isCancelled;
+    private Order order = Order.CONTINUE;
 
-    private final LongSupplier clock;
+    /** Null between attempts. Guarded by this. */
+    private @Nullable Running running;
+
+    /** What the leader wants of the round. */
+    private enum Order {
+        CONTINUE,
+        WIND_DOWN,
+        CANCEL
+    }
 
     /** @param failure null if the message was delivered */
-    record Attempted(StoredAgenda.Waiting message, @Nullable Throwable failure) {}
+    record Attempted(Waiting message, @Nullable Throwable failure) {}
 
-    DeliveryRound(OutboxRoute<?> route, List<StoredAgenda.Waiting> messages, LongSupplier clock) {
+    /** An attempt that has not ended. */
+    record Running(Waiting message, Thread thread, long startNanos) {}
+
+    DeliveryRound(OutboxRoute<?> route, List<Waiting> messages, LongSupplier clock) {
         this.route = route;
         this.messages = messages;
         this.clock = clock;
@@ -47,35 +66,56 @@ final class DeliveryRound implements Runnable {
     @Override
     public void run() {
         try {
-            for (StoredAgenda.Waiting message : messages) {
-                boolean mayDeliver = begin();
-                if (!mayDeliver) {
-                    return;
-                }
-                attempted.add(new Attempted(message, failureOf(message)));
-            }
+            deliverAll();
         } finally {
             isDone = true;
         }
     }
 
-    private synchronized boolean begin() {
-        boolean mayDeliver = !isCancelled && clock.getAsLong() - confirmedNanos < CONFIRMED_NANOS;
-        thread = mayDeliver ? Thread.currentThread() : null;
-        return mayDeliver;
+    private void deliverAll() {
+        long failedRetryNanos = 0;
+        for (Waiting message : messages) {
+            Running attempt = begin(message);
+            if (attempt == null) {
+                return;
+            }
+            Throwable failure = failureOf(message);
+            end(message, failure);
+            if (failure != null && message.failures() > 0) {
+                failedRetryNanos += clock.getAsLong() - attempt.startNanos;
+            }
+            boolean holdsUpLaterOnes = failure != null && route.outbox().isStrictlyOrdered;
+            if (holdsUpLaterOnes || failedRetryNanos >= MAX_FAILED_RETRY_NANOS) {
+                return;
+            }
+        }
     }
 
-    private @Nullable Throwable failureOf(StoredAgenda.Waiting message) {
+    /** Returns null if the round must end. The next round has the remaining messages. */
+    private synchronized @Nullable Running begin(Waiting message) {
+        long nowNanos = clock.getAsLong();
+        boolean isConfirmed = nowNanos - confirmedNanos < CONFIRMED_NANOS;
+        if (order == Order.CONTINUE && isConfirmed && !dropped.contains(message.number())) {
+            running = new Running(message, Thread.currentThread(), nowNanos);
+        }
+        return running;
+    }
+
+    private @Nullable Throwable failureOf(Waiting message) {
         try {
             route.deliver(message);
             return null;
         } catch (Exception | Error e) {
             return e;
-        } finally {
-            synchronized (this) {
-                thread = null;
-            }
-            boolean unused = Thread.interrupted(); // a delivery that restores its interrupt must not fail the next one
+        }
+    }
+
+    private synchronized void end(Waiting message, @Nullable Throwable failure) {
+        running = null;
+        boolean unused = Thread.interrupted(); // a delivery that restores its interrupt must not fail the next one
+        boolean mayBeDueToInterrupt = failure != null && order == Order.CANCEL;
+        if (!mayBeDueToInterrupt) {
+            attempted.add(new Attempted(message, failure));
         }
     }
 
@@ -84,19 +124,41 @@ final class DeliveryRound implements Runnable {
         return attempted.poll();
     }
 
+    synchronized @Nullable Running running() {
+        return running;
+    }
+
     boolean isDone() {
         return isDone;
     }
 
-    synchronized boolean isCancelled() {
-        return isCancelled;
+    /** Keeps the round from starting a message, and returns whether that message's attempt is already running. */
+    synchronized boolean drop(long number) {
+        dropped.add(number);
+        return running != null && running.message.number() == number;
     }
 
-    /** Interrupts the running delivery, and starts no further one. */
-    synchronized void cancel() {
-        isCancelled = true;
-        if (thread != null) {
-            thread.interrupt();
+    @Override
+    public synchronized void windDown() {
+        if (order == Order.CONTINUE) {
+            order = Order.WIND_DOWN;
         }
+    }
+
+    @Override
+    public synchronized void cancel() {
+        order = Order.CANCEL;
+        if (running != null) {
+            running.thread.interrupt();
+        }
+    }
+
+    void settle() {
+        isSettled = true;
+    }
+
+    @Override
+    public boolean isSettled() {
+        return isSettled;
     }
 }

@@ -11,6 +11,8 @@ import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.values.RowJson;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -157,28 +159,53 @@ public final class Handlers<W, V> {
      */
     public Handlers<W, V> every(String id, Duration interval, Command<?> command) {
         requireTransactional("every()");
+        if (interval.toMillis() < 1) {
+            throw new IllegalArgumentException("The job '" + id + "' needs an interval of at least 1 ms.");
+        }
+        return withJob(id, new Recurrence.Every(interval.toMillis()), command);
+    }
+
+    /**
+     * Like {@link #every}, for a job that runs once a day at a local time. If daylight saving skips that time, the job runs
+     * as much later as the clocks were set forward. If the time occurs twice, the job runs at the first.
+     *
+     * @since 0.8
+     */
+    public Handlers<W, V> everyDay(String id, LocalTime time, ZoneId zone, Command<?> command) {
+        requireTransactional("everyDay()");
+        Objects.requireNonNull(time, "time");
+        Objects.requireNonNull(zone, "zone");
+        return withJob(id, new Recurrence.Daily(time, zone), command);
+    }
+
+    private Handlers<W, V> withJob(String id, Recurrence times, Command<?> command) {
         StoredAgenda.checkId(Objects.requireNonNull(id, "id"));
         RequestType unused = service.declarations().request(command.getClass());
-        if (interval.toMillis() < 1
-                || later.jobs.stream().anyMatch(job -> job.id().equals(id))) {
-            throw new IllegalArgumentException(
-                    "The job '" + id + "' needs an id of its own, and an interval of at least 1 ms.");
+        if (later.jobs.stream().anyMatch(job -> job.id().equals(id))) {
+            throw new IllegalArgumentException("The job '" + id + "' needs an id of its own.");
         }
         List<Schedules.Job> jobs = new ArrayList<>(later.jobs);
-        jobs.add(new Schedules.Job(id, interval.toMillis(), command));
+        jobs.add(new Schedules.Job(id, times, command));
         return new Handlers<>(
                 service, placement, commands, queries, new Later<>(later.deadlines, jobs, later.outboxes));
     }
 
     /**
      * Delivers an outbox's messages on the leader, after their commit and at least once. They arrive one at a time, in
-     * the order of their commits. If the delivery throws, later messages continue, and the leader retries that one.
+     * the order of their commits. If the delivery throws, the leader retries that message. Later ones continue, unless
+     * the outbox is {@linkplain Outbox#strictlyOrdered strictly ordered}.
      *
      * @throws IllegalArgumentException if the outbox already has a delivery, or the mapper cannot handle its type
      * @throws IllegalStateException unless the service is transactional
      * @since 0.7
      */
     public <M> Handlers<W, V> onOutbox(Outbox<M> outbox, Outbox.Delivery<M> delivery) {
+        Objects.requireNonNull(delivery, "delivery");
+        return onOutbox(outbox, (id, message, attempt) -> delivery.deliver(id, message));
+    }
+
+    /** @since 0.8 */
+    public <M> Handlers<W, V> onOutbox(Outbox<M> outbox, Outbox.NumberedDelivery<M> delivery) {
         requireTransactional("onOutbox()");
         Objects.requireNonNull(delivery, "delivery");
         if (later.outboxes.stream().anyMatch(route -> route.outbox().name.equals(outbox.name))) {

@@ -28,6 +28,11 @@ final class OngoingFailures {
         batch.leader.reportFailure(kind, summary, cause);
     }
 
+    /** Forgets all sources. The status of a former leader is already clear. */
+    void reset() {
+        bySource.clear();
+    }
+
     void clear(Object source, TransactionBatch batch) {
         bySource.remove(source);
         if (bySource.isEmpty()) {

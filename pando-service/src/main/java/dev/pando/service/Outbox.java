@@ -19,15 +19,28 @@ public final class Outbox<M> {
     final String name;
     final Class<M> type;
     final int maxMessages;
+    final boolean isStrictlyOrdered;
 
-    /** Delivers one message, on a thread of its own. It may block, and should have a timeout. */
+    /** Delivers one message, on a thread of its own. It may block, and is interrupted when the leadership ends. */
     @FunctionalInterface
     public interface Delivery<M> {
         /** @param id the same in each attempt, so that the receiver can recognize a duplicate */
         void deliver(UUID id, M message) throws Exception;
     }
 
-    private Outbox(String name, Class<M> type, int maxMessages) {
+    /**
+     * Like {@link Delivery}, with the number of the attempt.
+     *
+     * @since 0.8
+     */
+    @FunctionalInterface
+    public interface NumberedDelivery<M> {
+        /** @param attempt 1 plus the number of earlier attempts that have thrown. A crash may repeat a number */
+        void deliver(UUID id, M message, int attempt) throws Exception;
+    }
+
+    private Outbox(String name, Class<M> type, int maxMessages, boolean isStrictlyOrdered) {
+        this.isStrictlyOrdered = isStrictlyOrdered;
         this.name = name;
         this.type = type;
         this.maxMessages = maxMessages;
@@ -39,7 +52,8 @@ public final class Outbox<M> {
      */
     public static <M> Outbox<M> of(String name, Class<M> type) {
         Declarations.checkName(Objects.requireNonNull(name, "name"));
-        return new Outbox<>(name, Objects.requireNonNull(type, "type"), DEFAULT_MAX_MESSAGES);
+        return new Outbox<>(
+                name, Objects.requireNonNull(type, "type"), DEFAULT_MAX_MESSAGES, /* isStrictlyOrdered= */ false);
     }
 
     /** Returns a copy in which this many messages may wait. Default: 100,000. */
@@ -48,7 +62,17 @@ public final class Outbox<M> {
             throw new IllegalArgumentException(
                     "An outbox must hold at least 1 message, but the limit was " + messages + ".");
         }
-        return new Outbox<>(name, type, messages);
+        return new Outbox<>(name, type, messages, isStrictlyOrdered);
+    }
+
+    /**
+     * Returns a copy in which no message overtakes another. If a delivery throws, later messages wait until a retry
+     * succeeds or an operator drops that message.
+     *
+     * @since 0.8
+     */
+    public Outbox<M> strictlyOrdered() {
+        return new Outbox<>(name, type, maxMessages, /* isStrictlyOrdered= */ true);
     }
 
     @Override

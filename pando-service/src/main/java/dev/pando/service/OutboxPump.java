@@ -1,36 +1,35 @@
 package dev.pando.service;
 
-import dev.pando.StateMachine;
-import dev.pando.service.agenda.StoredAgenda;
+import dev.pando.service.agenda.StoredOutboxes;
+import dev.pando.service.agenda.StoredOutboxes.Waiting;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.store.EffectStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Moves one outbox's messages on the leader. At the start of a batch, the state has only committed messages. The pump
- * then removes those that were delivered, and hands further ones to a {@link DeliveryRound}. A message that has failed
- * stays in the store, and a later <i>pass</i> over the earlier messages retries it. Runs on the state machine thread.
+ * then records the attempts that have ended, and hands the messages that its {@link DeliveryPlan} chooses to a
+ * {@link DeliveryRound}. Runs on the state machine thread.
  */
 final class OutboxPump<W, V> {
     private static final int MAX_ROUND_MESSAGES = 2_048;
 
-    /** What the removal of one message adds to an effect, at most. */
-    private static final int BYTES_PER_REMOVAL = 400;
-
-    /** New messages wait for at most this many retries. */
-    private static final int RETRIES_PER_ROUND = 8;
+    /** What the record of one attempt adds to an effect, at most. */
+    private static final int BYTES_PER_ATTEMPT = 500;
 
     /** No thread can start a batch, so the leader polls a round. The interval doubles while the round makes no progress. */
     private static final long MIN_POLL_MS = 5;
 
     private static final long MAX_POLL_MS = 200;
-    private static final long FIRST_BACKOFF_MS = 1_000;
-    private static final long MAX_BACKOFF_MS = 60_000;
-    private static final long NEVER = StateMachine.NO_DEADLINE;
+
+    /** An attempt that takes longer shows in the status. It continues, because it may only be slow. */
+    private static final long HANGING_SECONDS = 30;
 
     private final OutboxRoute<?> route;
     private final String name;
@@ -38,25 +37,22 @@ final class OutboxPump<W, V> {
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
     private final OngoingFailures failures;
+    private final DeliveryPlan plan;
 
-    /** The numbers of the delivered messages that the store still has. */
-    private final List<Long> delivered = new ArrayList<>();
+    /** The attempts that have ended, and that the store does not show yet. */
+    private final List<Waiting> delivered = new ArrayList<>();
+
+    private final List<Waiting> failed = new ArrayList<>();
 
     private @Nullable DeliveryRound round;
+
+    /** The attempt that the status shows as hanging; null if there is none. It is also that failure's source. */
+    private DeliveryRound.@Nullable Running hanging;
+
     private long pollMs = MIN_POLL_MS;
 
-    /** The highest number that this leader has attempted. */
-    private long attemptedNumber;
-
-    private boolean mayHaveNew = true;
-
-    /** The number after which the running pass continues. */
-    private long passNumber;
-
-    /** When the next pass begins, in replicated time. It has passed while one runs. */
-    private long passAtMs = NEVER;
-
-    private long backoffMs;
+    /** Whether the last batch could not start a round that was due. */
+    private boolean isHeldUp;
 
     OutboxPump(
             OutboxRoute<?> route,
@@ -70,24 +66,22 @@ final class OutboxPump<W, V> {
         this.service = service;
         this.store = store;
         this.timeoutNanos = timeoutNanos;
+        this.plan = new DeliveryPlan(route.outbox());
     }
 
-    boolean serves(Outbox<?> outbox) {
-        return outbox.name.equals(name);
+    boolean serves(String outbox) {
+        return outbox.equals(name);
     }
 
     void onSent() {
-        mayHaveNew = true;
+        plan.onSent();
     }
 
-    /** Another leader may have sent or removed messages since the last term. */
+    /** Another leader may have sent or removed messages since the last term, and the status has been cleared. */
     void onNewTerm() {
         stop();
-        attemptedNumber = 0;
-        mayHaveNew = true;
-        passNumber = 0;
-        passAtMs = NEVER;
-        backoffMs = 0;
+        plan.restart();
+        hanging = null;
     }
 
     void stop() {
@@ -96,19 +90,56 @@ final class OutboxPump<W, V> {
         }
     }
 
+    /** Retries the failed messages without a back-off, and gives up an attempt that hangs. */
+    void retryNow() {
+        if (hanging != null) {
+            abandonRound();
+        }
+        plan.restart();
+    }
+
+    /** Called when an operator has removed a message. */
+    void onDropped(long number) {
+        boolean isRunning = round != null && round.drop(number);
+        if (isRunning) {
+            abandonRound();
+        }
+        plan.restart();
+    }
+
+    /** The attempt may ignore its interrupt, so the next round does not wait for it. */
+    private void abandonRound() {
+        stop();
+        endRound();
+    }
+
+    private void endRound() {
+        if (round != null) {
+            round.settle();
+        }
+        round = null;
+    }
+
     void beginBatch(TransactionBatch batch) {
         boolean isRoundOver = round == null || round.isDone(); // read first, so that no attempt follows the collection
         collectAttempts(batch);
+        watchForHang(batch);
+        isHeldUp = false;
         try {
-            removeDelivered(batch);
-            if (isRoundOver && delivered.isEmpty()) {
-                round = null;
+            recordAttempts(batch);
+            if (isRoundOver && !hasUnrecorded()) {
+                endRound();
                 startRound(batch);
             }
         } catch (Exception e) {
-            failed(batch, e);
+            reportFailure(batch, e);
+            isHeldUp = true;
             pollMs = MAX_POLL_MS;
         }
+    }
+
+    private boolean hasUnrecorded() {
+        return !delivered.isEmpty() || !failed.isEmpty();
     }
 
     private void collectAttempts(TransactionBatch batch) {
@@ -118,95 +149,109 @@ final class OutboxPump<W, V> {
         }
         running.confirm();
         pollMs = Math.min(2 * pollMs, MAX_POLL_MS);
+        DeliveryRound.Attempted lastFailed = null;
         for (DeliveryRound.Attempted ended = running.poll(); ended != null; ended = running.poll()) {
-            long number = ended.message().number();
             pollMs = MIN_POLL_MS;
-            if (number > attemptedNumber) {
-                attemptedNumber = running.isCancelled() ? attemptedNumber : number;
+            plan.onAttempt(ended, batch.leader.basis().timeMs());
+            if (ended.failure() == null) {
+                delivered.add(ended.message());
             } else {
-                passNumber = number;
+                failed.add(ended.message());
+                lastFailed = ended;
             }
-            Throwable failure = ended.failure();
-            if (failure == null) {
-                delivered.add(number);
-            } else if (!running.isCancelled()) {
-                failed(
-                        batch,
-                        new IllegalStateException(
-                                "The message " + ended.message().id() + " failed with " + failure, failure));
-            }
+        }
+        if (lastFailed != null) {
+            String message = "The message " + lastFailed.message().id() + " failed with " + lastFailed.failure();
+            reportFailure(batch, new IllegalStateException(message, lastFailed.failure()));
         }
     }
 
-    private void failed(TransactionBatch batch, Throwable cause) {
-        String summary =
-                "A delivery from " + route.outbox() + " of " + service + " failed. Later messages continue, and the"
-                        + " leader retries it. Correct the receiver or the delivery's code.";
+    private void reportFailure(TransactionBatch batch, Throwable cause) {
+        String laterOnes = route.outbox().isStrictlyOrdered ? "wait" : "continue";
+        String summary = "A delivery from " + route.outbox() + " of " + service + " failed. Later messages " + laterOnes
+                + ", and the leader retries it. Correct the receiver or the delivery's code.";
         failures.report(this, batch, summary, cause);
     }
 
-    private void removeDelivered(TransactionBatch batch) throws Exception {
-        if (delivered.isEmpty() || batch.requestTurn(store, /* session= */ 0) > 0) {
+    private void watchForHang(TransactionBatch batch) {
+        DeliveryRound.Running attempt = round == null ? null : round.running();
+        if (hanging != null && !hanging.equals(attempt)) {
+            failures.clear(hanging, batch);
+            hanging = null;
+        }
+        if (attempt == null || hanging != null) {
+            return;
+        }
+        if (batch.leader.nanoTime() - attempt.startNanos() >= TimeUnit.SECONDS.toNanos(HANGING_SECONDS)) {
+            hanging = attempt;
+            reportHang(batch, attempt);
+        }
+    }
+
+    private void reportHang(TransactionBatch batch, DeliveryRound.Running attempt) {
+        String summary = "A delivery from " + route.outbox() + " of " + service + " has run for over " + HANGING_SECONDS
+                + " s, and later messages wait for it. Give the delivery a timeout. To interrupt it now, run"
+                + " `pando agenda " + service.name() + " retry`.";
+        TimeoutException cause = new TimeoutException(
+                "The delivery of the message " + attempt.message().id() + " has not returned.");
+        cause.setStackTrace(attempt.thread().getStackTrace());
+        failures.report(attempt, batch, summary, cause);
+    }
+
+    private void recordAttempts(TransactionBatch batch) throws Exception {
+        if (!hasUnrecorded()) {
+            return;
+        }
+        long lockWaitMs = batch.requestTurn(store, /* session= */ 0);
+        if (lockWaitMs > 0) {
             return;
         }
         HandlerRun run = batch.startRun(timeoutNanos, 0);
-        byte[] changes =
-                store.evaluate(run, state -> new StoredAgenda(store.agendaOf(state)).removeDelivered(name, delivered));
+        int spareAttempts = roundLimit(run) - delivered.size() - failed.size();
+        byte[] changes = store.evaluate(run, state -> {
+            StoredOutboxes stored = new StoredOutboxes(store.agendaOf(state));
+            stored.remove(name, delivered);
+            stored.addFailures(name, failed);
+            stored.removeLeftovers(name, Math.clamp(spareAttempts, 0, 2 * delivered.size()));
+        });
         delivered.clear();
+        failed.clear();
         batch.leader.addEffect(batch.link(run.toEffect(Effect.UPKEEP, null, changes)));
+    }
+
+    /** Returns how many attempts fit into one effect. */
+    private static int roundLimit(HandlerRun run) {
+        return Math.clamp(run.maxChangeBytes() / BYTES_PER_ATTEMPT - 1, 2, MAX_ROUND_MESSAGES);
     }
 
     private void startRound(TransactionBatch batch) throws Exception {
         long nowMs = batch.leader.basis().timeMs();
-        if (!mayHaveNew && nowMs < passAtMs) {
+        if (nowMs < plan.dueMs()) {
             return;
         }
         HandlerRun run = batch.startRun(timeoutNanos, 0);
-        int limit = Math.max(2, Math.min(MAX_ROUND_MESSAGES, run.maxChangeBytes() / BYTES_PER_REMOVAL - 1));
-        List<StoredAgenda.Waiting> messages =
-                store.inspect(run, state -> choose(new StoredAgenda(store.agendaOf(state)), limit / 2, nowMs));
-        if (failures.includes(this) && passAtMs == NEVER) {
+        int limit = roundLimit(run) / 2;
+        List<Waiting> messages =
+                store.inspect(run, state -> plan.choose(new StoredOutboxes(store.agendaOf(state)), limit, nowMs));
+        if (failures.includes(this) && plan.isClear()) {
             failures.clear(this, batch);
         }
-        if (!messages.isEmpty()) {
-            DeliveryRound started = new DeliveryRound(route, messages, batch.leader::nanoTime);
-            round = started;
-            pollMs = MIN_POLL_MS;
-            batch.leader.runAside(started);
+        if (messages.isEmpty()) {
+            return;
         }
-    }
-
-    /** Returns new messages, and then those of a pass that is due. */
-    private List<StoredAgenda.Waiting> choose(StoredAgenda agenda, int limit, long nowMs) {
-        List<StoredAgenda.Waiting> messages =
-                new ArrayList<>(agenda.waiting(name, attemptedNumber, Long.MAX_VALUE, limit));
-        mayHaveNew = !messages.isEmpty();
-        // The store, and not a list of failures, says what needs a retry. So a removal that was discarded is repeated
-        // too.
-        if (agenda.waiting(name, 0, attemptedNumber, 1).isEmpty()) {
-            passNumber = 0;
-            passAtMs = NEVER;
-            backoffMs = 0;
-            return messages;
-        }
-        List<StoredAgenda.Waiting> retries = nowMs < passAtMs
-                ? List.of()
-                : agenda.waiting(name, passNumber, attemptedNumber, Math.min(limit, RETRIES_PER_ROUND));
-        if (passAtMs == NEVER || (nowMs >= passAtMs && retries.isEmpty())) {
-            backoffMs = Math.min(MAX_BACKOFF_MS, Math.max(FIRST_BACKOFF_MS, 2 * backoffMs));
-            passNumber = 0;
-            passAtMs = nowMs + backoffMs;
-        }
-        messages.addAll(retries);
-        return messages;
+        DeliveryRound next = new DeliveryRound(route, messages, batch.leader::nanoTime);
+        boolean hasStarted = batch.leader.runAside(next);
+        round = hasStarted ? next : null;
+        isHeldUp = !hasStarted;
+        pollMs = hasStarted ? MIN_POLL_MS : MAX_POLL_MS;
     }
 
     /** Returns when the next batch is due for this outbox. */
     long nextBatchMs(TransactionBatch batch) {
         long nowMs = batch.leader.basis().timeMs();
-        if (round != null || !delivered.isEmpty() || (failures.includes(this) && passAtMs == NEVER)) {
+        if (round != null || hasUnrecorded() || isHeldUp) {
             return nowMs + pollMs;
         }
-        return mayHaveNew ? nowMs + (failures.includes(this) ? MIN_POLL_MS : 0) : passAtMs;
+        return Math.max(nowMs, plan.dueMs());
     }
 }

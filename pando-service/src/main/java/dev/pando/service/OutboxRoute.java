@@ -2,14 +2,14 @@ package dev.pando.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pando.service.agenda.StoredAgenda;
+import dev.pando.service.agenda.StoredOutboxes;
 import dev.pando.service.values.RowJson;
 import java.util.Set;
 
 /** An outbox, with the encoding of its messages and the code that delivers them. Immutable. */
-record OutboxRoute<M>(Outbox<M> outbox, RowJson<M> json, Outbox.Delivery<M> delivery) {
+record OutboxRoute<M>(Outbox<M> outbox, RowJson<M> json, Outbox.NumberedDelivery<M> delivery) {
     /** A message with a field that this release lacks waits, because that field may have been renamed. */
-    void deliver(StoredAgenda.Waiting message) throws Exception {
+    void deliver(StoredOutboxes.Waiting message) throws Exception {
         RowJson.Decoded<M> decoded = json.decode(message.json().getBytes(UTF_8));
         Set<String> unknown = json.unexplainedFieldsOf(decoded);
         if (!unknown.isEmpty()) {
@@ -17,6 +17,6 @@ record OutboxRoute<M>(Outbox<M> outbox, RowJson<M> json, Outbox.Delivery<M> deli
                     "The message has the fields " + unknown + ", which this release lacks. Give a"
                             + " renamed field its old name in @JsonProperty, or name a removed one in @JsonIgnoreProperties.");
         }
-        delivery.deliver(message.id(), decoded.value());
+        delivery.deliver(message.id(), decoded.value(), message.failures() + 1);
     }
 }

@@ -6,8 +6,10 @@ import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
 import dev.pando.internal.limit.CallMemory;
+import dev.pando.internal.service.Evaluator;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.store.SharedStore;
+import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -61,7 +63,7 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
 
     @Override
     public final @Nullable EncodedOutcome read(Query<?> query) {
-        if (query instanceof QueryCodec.OfTool tool && tool.query().name().equals(BuiltIn.BROWSE)) {
+        if (query instanceof QueryCodec.OfTool tool && readsData(tool.query())) {
             return builtIns.rejectWait(); // a wait runs on the state machine thread, and would hold up commands
         }
         if (query instanceof QueryCodec.OfTool tool && tool.query().name().equals(BuiltIn.AWAIT_TURN)) {
@@ -72,6 +74,11 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
             return outcome.checksum() == changed.knownChecksum() ? null : outcome;
         }
         return readNow(query);
+    }
+
+    private boolean readsData(BuiltIn query) {
+        boolean readsAgenda = query.name().equals(AgendaRequests.LIST) && this instanceof Evaluator;
+        return readsAgenda || query.name().equals(BuiltIn.BROWSE);
     }
 
     /** Runs a query to its end on this thread. */

@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.CommandContext;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.service.agenda.AgendaScope;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.store.EffectStore;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class Schedules<W, V> implements Deadlines<W, V> {
     /** Tells a job's position from that of a scheduled command, whose id has no control character. */
     private static final String JOB = "\2";
+
+    /** A job's last run may lie up to this far ahead only because the members' clocks differ. */
+    private static final long MAX_SKEW_MS = 3_600_000;
+
+    private static final Comparator<StoredAgenda.Due> BY_POSITION = Comparator.comparing(StoredAgenda.Due::position);
 
     private final Handlers<W, V> handlers;
     private final Service service;
@@ -29,8 +37,25 @@ final class Schedules<W, V> implements Deadlines<W, V> {
     private boolean isUsedInTerm;
     private boolean hasChanged;
 
-    /** A command that runs at each multiple of an interval. */
-    record Job(String id, long intervalMs, Command<?> command) {}
+    /** The leader's time at the start of the batch. */
+    private long dateMs;
+
+    /** The last command or job that has run in this term; null if none has. */
+    private StoredAgenda.@Nullable Due handled;
+
+    /** The highest position that has run since the last search from the start; empty if none has. */
+    private String passedPosition = "";
+
+    /**
+     * The commands that were scheduled before the {@link #passedPosition}, and have not run. After a failure the leader
+     * searches on from the failed command, which would pass over them.
+     */
+    private final NavigableSet<StoredAgenda.Due> passedOver = new TreeSet<>(BY_POSITION);
+
+    /** For each job whose last run lies in the future, when this leader first saw that. */
+    private final Map<String, Long> wrongClockSeenMs = new HashMap<>();
+
+    record Job(String id, Recurrence times, Command<?> command) {}
 
     Schedules(Handlers<W, V> handlers, EffectStore<W, V> store) {
         this.handlers = handlers;
@@ -41,6 +66,19 @@ final class Schedules<W, V> implements Deadlines<W, V> {
     void onNewTerm() {
         mayHaveAny = true;
         isUsedInTerm = false;
+        handled = null;
+        wrongClockSeenMs.clear();
+    }
+
+    void beginBatch(long leaderDateMs) {
+        dateMs = leaderDateMs;
+    }
+
+    void onScheduled(StoredAgenda.Due due) {
+        if (due.position().compareTo(passedPosition) <= 0) {
+            passedOver.add(due);
+        }
+        onChanged();
     }
 
     void onChanged() {
@@ -75,37 +113,80 @@ final class Schedules<W, V> implements Deadlines<W, V> {
     public Due next(V state, byte @Nullable [] afterRow) {
         StoredAgenda agenda = new StoredAgenda(store.agendaOf(state));
         String after = afterRow == null ? null : new String(afterRow, UTF_8);
-        Optional<StoredAgenda.Due> first = Stream.concat(
-                        Stream.ofNullable(agenda.dueAfter(after)),
-                        handlers.jobs().stream()
-                                .map(job -> dueOf(job, agenda))
-                                .filter(due -> after == null || due.position().compareTo(after) > 0))
-                .min(Comparator.comparing(StoredAgenda.Due::position));
+        if (after == null) {
+            passedPosition = "";
+            passedOver.clear();
+        }
+        Optional<StoredAgenda.Due> first = firstPassedOver(agenda).or(() -> firstAfter(after, agenda));
         if (first.isEmpty() && after == null && !isUsedInTerm) {
             mayHaveAny = false;
         }
-        return first.map(due -> new Due(due.timeMs(), due.position().getBytes(UTF_8)))
+        return first.map(due -> yieldIfRepeated(due, after, agenda))
+                .map(due -> new Due(due.timeMs(), due.position().getBytes(UTF_8)))
                 .orElse(Due.NEVER);
     }
 
+    private Optional<StoredAgenda.Due> firstPassedOver(StoredAgenda agenda) {
+        while (!passedOver.isEmpty() && !agenda.isScheduled(passedOver.first())) {
+            passedOver.removeFirst();
+        }
+        return passedOver.stream().findFirst();
+    }
+
+    private Optional<StoredAgenda.Due> firstAfter(@Nullable String position, StoredAgenda agenda) {
+        Stream<StoredAgenda.Due> jobs = handlers.jobs().stream()
+                .map(job -> dueOf(job, agenda))
+                .filter(due -> position == null || due.position().compareTo(position) > 0);
+        return Stream.concat(Stream.ofNullable(agenda.dueAfter(position)), jobs).min(BY_POSITION);
+    }
+
+    /** A command that keeps scheduling itself for a past time would always be first, so it takes turns with the others. */
+    private StoredAgenda.Due yieldIfRepeated(StoredAgenda.Due first, @Nullable String after, StoredAgenda agenda) {
+        if (handled == null || !first.id().equals(handled.id()) || first.timeMs() > handled.timeMs()) {
+            return first;
+        }
+        String position = after != null && after.compareTo(first.position()) > 0 ? after : first.position();
+        return firstAfter(position, agenda)
+                .filter(other -> other.timeMs() <= dateMs)
+                .orElse(first);
+    }
+
     /** A new job is due at once, but only to note the time from which it counts. */
-    private static StoredAgenda.Due dueOf(Job job, StoredAgenda agenda) {
+    private StoredAgenda.Due dueOf(Job job, StoredAgenda agenda) {
         OptionalLong lastMs = agenda.lastRunMs(job.id);
-        long dueMs = lastMs.isEmpty() ? 0 : (lastMs.getAsLong() / job.intervalMs + 1) * job.intervalMs;
+        long dueMs = lastMs.isEmpty() ? 0 : job.times.firstAfter(startOfWait(job, lastMs.getAsLong()));
         return StoredAgenda.Due.of(dueMs, JOB + job.id);
+    }
+
+    /**
+     * Returns the time from which a job waits. If its last run lies far ahead, either that run's clock was wrong or this
+     * one is. The job then continues by this clock. Nothing is stored, so a brief error causes no additional run.
+     */
+    private long startOfWait(Job job, long lastRunMs) {
+        if (lastRunMs - dateMs <= Math.min(job.times.intervalMs(), MAX_SKEW_MS)) {
+            wrongClockSeenMs.remove(job.id);
+            return lastRunMs;
+        }
+        return wrongClockSeenMs.merge(job.id, dateMs, Math::min);
     }
 
     @Override
     public void handle(W state, Due due, long nowMs, CommandContext context) throws Exception {
         StoredAgenda agenda = new StoredAgenda(store.agendaOf(state));
-        String id = StoredAgenda.Due.at(new String(Objects.requireNonNull(due.row()), UTF_8))
-                .id();
+        StoredAgenda.Due next = StoredAgenda.Due.at(new String(Objects.requireNonNull(due.row()), UTF_8));
+        String id = next.id();
+        handled = next;
+        passedOver.remove(next);
+        if (next.position().compareTo(passedPosition) > 0) {
+            passedPosition = next.position();
+        }
         try {
             if (id.startsWith(JOB)) {
                 runJob(id.substring(JOB.length()), state, agenda, nowMs, context);
             } else {
-                AgendaScope.Encoded stored = Objects.requireNonNull(agenda.take(id));
-                RequestType type = service.declarations().request(stored.name(), Command.class);
+                StoredAgenda.Timer stored = Objects.requireNonNull(agenda.remove(id));
+                onChanged();
+                RequestType type = service.declarations().request(stored.command(), Command.class);
                 run(
                         (Command<?>) Objects.requireNonNull(
                                 type.body().decode(stored.json().getBytes(UTF_8), ProtocolLevel.HIGHEST)),

@@ -22,6 +22,7 @@ import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.StoredKeys;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.SharedStore;
+import dev.pando.service.tools.Frame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -58,6 +59,8 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     private final CommandEvaluator<W> commands;
     private final LeaderAgenda<W, V> agenda;
     private final DeadlineKinds<W, V> deadlines;
+    private final AgendaCommands<W, V> operator;
+    private final StrandedWork strandedWork;
 
     /** The highest version that needs no further migration. Any thread may read it. */
     private volatile int readyVersion;
@@ -86,6 +89,8 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         this.commands = new CommandEvaluator<>(handlers, store, keys, timeoutNanos, this::statsOf);
         this.agenda = new LeaderAgenda<>(handlers, store, timeoutNanos);
         this.deadlines = new DeadlineKinds<>(allDeadlines(handlers), service, store, timeoutNanos);
+        this.operator = new AgendaCommands<>(store, agenda, deadlines, timeoutNanos);
+        this.strandedWork = new StrandedWork(handlers);
         publishReadyVersion();
     }
 
@@ -161,7 +166,9 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         TransactionBatch current = Objects.requireNonNull(batch);
         deadlines.beforeCommand(current);
         current.leader.requireCaller(); // the deadlines may have taken long
-        Effect effect = commands.evaluate(current, command, session);
+        Effect effect = Frame.isBuiltIn(command)
+                ? operator.evaluate(current, command, session)
+                : commands.evaluate(current, command, session);
         if (!effect.changesNothing()) {
             deadlines.afterChange();
         }
@@ -315,6 +322,19 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     @Override
     public @Nullable String objection() {
         return store.objection();
+    }
+
+    @Override
+    public @Nullable String findStrandedWork() {
+        if (!store.hasAgenda() || store.holdsReads()) {
+            return null;
+        }
+        try (ConcurrentQueryable.Read<Optional<String>> read =
+                store.beginRead(state -> Optional.ofNullable(strandedWork.find(store.agendaOf(state))))) {
+            return Objects.requireNonNull(read.run()).orElse(null);
+        } catch (Exception e) {
+            return "Its scheduled commands and outboxes could not be read: " + Causes.describe(e);
+        }
     }
 
     @Override

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
+import dev.pando.service.agenda.AgendaListing;
+import dev.pando.service.tools.AgendaRequests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -164,6 +168,111 @@ final class AgendaTest {
     }
 
     @Test
+    void pastTimesRunInTheirOrder() throws Exception {
+        office.pass(Duration.ofHours(2));
+
+        office.batch(new Later("warn", 1_000, "warn"), new Later("close", 2_000, "close"));
+        office.pass(Duration.ofMillis(100));
+
+        assertThat(notes()).map(note -> note.replaceAll("@.*", "")).containsExactly("warn", "close");
+    }
+
+    @Test
+    void failingCommandBeforeAnotherFailedOneCausesNoEarlyRetry() {
+        start(SERVICE.transactional(TABLES)
+                .onVoidCommand(
+                        Later.class,
+                        (tx, later) -> tx.schedule(later.id, Instant.ofEpochMilli(later.atMs), new Note(later.text)))
+                .onVoidCommand(Note.class, (tx, note) -> {
+                    attempts.add(note.text);
+                    check(note.text);
+                }));
+        failing.addAll(List.of("second", "first"));
+        office.batch(new Later("second", 100, "second"));
+        office.pass(Duration.ofMillis(200));
+
+        office.batch(new Later("first", 50, "first"));
+        office.pass(Duration.ofMillis(500));
+
+        assertThat(attempts).containsExactly("second", "first");
+    }
+
+    @Test
+    void commandThatKeepsSchedulingItselfInThePastStarvesNoOther() {
+        start(SERVICE.transactional(TABLES)
+                .onVoidCommand(Cancel.class, (tx, loop) -> tx.schedule("loop", Instant.EPOCH, loop))
+                .onVoidCommand(Note.class, (tx, note) -> attempts.add(note.text))
+                .every("tick", Duration.ofSeconds(1), new Note("tick")));
+        office.batch(new Cancel(""));
+
+        office.pass(Duration.ofMillis(3_500));
+
+        assertThat(attempts).containsExactly("tick", "tick", "tick");
+    }
+
+    @Test
+    void jobContinuesAfterItsClockWasADayAhead() throws Exception {
+        long dayMs = Duration.ofDays(1).toMillis();
+        start(handlers().every("tick", Duration.ofSeconds(10), new Note("tick")));
+        leader.dateMs += dayMs;
+        office.batch();
+
+        leader.dateMs -= dayMs;
+        office.batch();
+        office.pass(Duration.ofSeconds(25));
+
+        assertThat(notes()).containsExactly("tick@" + dayMs, "tick@10000", "tick@20000");
+    }
+
+    @Test
+    void dailyJobIsNotRepeatedByAClockThatIsBehind() throws Exception {
+        long dayMs = Duration.ofDays(1).toMillis();
+        Handlers<Transaction, ReadTransaction> withJob =
+                handlers().everyDay("bill", LocalTime.of(1, 0), ZoneOffset.ofHours(1), new Note("bill"));
+        leader.dateMs = 2 * dayMs - 1_000;
+        start(withJob);
+        office.pass(Duration.ofSeconds(2));
+
+        leader.dateMs -= 60_000;
+        start(withJob);
+        office.pass(Duration.ofMinutes(5));
+        leader.dateMs -= dayMs;
+        office.batch();
+        leader.dateMs += dayMs;
+        office.batch();
+
+        assertThat(notes()).containsExactly("bill@" + 2 * dayMs);
+    }
+
+    @Test
+    void releaseThatLacksAScheduledCommandIsReportedUntilThatIsDropped() throws Exception {
+        office.batch(new Later("a", 5_000, "a"), new Later("b", 4_000, "b"));
+        assertThat(office.strandedWork()).isNull();
+
+        start(Service.named("office").transactional(TABLES));
+        assertThat(office.strandedWork()).contains("the command 'note'", "--named note");
+        office.batch(new CommandCodec.OfTool(AgendaRequests.drop("timer/a")));
+        assertThat(office.strandedWork()).contains("1970-01-01T00:00:04Z");
+        office.batch(new CommandCodec.OfTool(AgendaRequests.drop("timer/b")));
+        office.pass(Duration.ofMinutes(1));
+
+        assertThat(office.strandedWork()).isNull();
+        assertThat(leader.failures).isEmpty();
+    }
+
+    @Test
+    void listingHasTheCommandsByTimeAndThenTheMessages() throws Exception {
+        office.batch(new Later("a", 5_000, "a"), new Later("b", 4_000, "b"), new Send("m", false));
+
+        AgendaListing.Page first = tables.read(tx -> new AgendaListing(tables.store.agendaOf(tx)).page("", 2));
+        AgendaListing.Page last = tables.read(tx -> new AgendaListing(tables.store.agendaOf(tx)).page(first.next(), 2));
+
+        assertThat(first.items()).map(AgendaListing.Item::key).containsExactly("timer/b", "timer/a");
+        assertThat(last.items()).map(AgendaListing.Item::key).containsExactly("message/mails/1");
+        assertThat(last.next()).isNull();
+    }
+
+    @Test
     void onlyCommittedMessagesAreDeliveredInOrder() {
         office.evaluate(new Send("discarded", false));
         office.batch(new Send("a", false), new Send("undone", true), new Send("b", false));
@@ -201,7 +310,7 @@ final class AgendaTest {
         office.batch(new Send("b", false));
         office.pass(Duration.ofMinutes(1));
 
-        assertThat(attempts).containsExactly("a", "b", "a");
+        assertThat(attempts).containsExactly("a", "a", "b");
         assertThat(ids.get("a")).hasSize(1);
     }
 

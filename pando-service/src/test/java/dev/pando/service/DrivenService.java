@@ -16,6 +16,8 @@ final class DrivenService {
     /** When the next batch is due, in replicated time. */
     long dueMs;
 
+    int batches;
+
     DrivenService(Handlers<Transaction, ReadTransaction> handlers, OpenTables tables, TestLeader leader) {
         this.leader = leader;
         this.service = handlers.service();
@@ -39,12 +41,17 @@ final class DrivenService {
 
     /** Evaluates a batch that is never appended. */
     void evaluate(Command<?>... commands) {
+        batches++;
         leader.effects.clear();
         machine.begin(leader);
         for (Command<?> command : commands) {
             leader.effects.add(machine.evaluate(service.type().commands().encode(command), 1));
         }
         dueMs = machine.end();
+    }
+
+    String strandedWork() {
+        return machine.findStrandedWork();
     }
 
     /** Advances both clocks, and runs each batch that becomes due. */

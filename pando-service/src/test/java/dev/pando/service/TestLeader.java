@@ -4,11 +4,13 @@ import dev.pando.CommandContext;
 import dev.pando.NotDoneException;
 import dev.pando.Status.Failure;
 import dev.pando.internal.service.Evaluation;
+import dev.pando.internal.service.SideTask;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** A leader for one {@link TransactionalMachine}, whose times and term the test sets. */
@@ -20,6 +22,8 @@ final class TestLeader implements Evaluation, CommandContext {
     final List<String> woken = new ArrayList<>();
     final Set<Failure.Kind> failures = new HashSet<>();
     private final SplittableRandom random = new SplittableRandom(1);
+    Consumer<Runnable> aside = Runnable::run;
+    int maxEffectBytes = MAX_EFFECT_BYTES;
     int protocolLevel = 6;
     long term = 1;
     long timeMs;
@@ -33,7 +37,7 @@ final class TestLeader implements Evaluation, CommandContext {
 
     @Override
     public Basis basis() {
-        return new Basis(term, timeMs, 0, agreedVersion, MAX_EFFECT_BYTES);
+        return new Basis(term, timeMs, 0, agreedVersion, maxEffectBytes);
     }
 
     @Override
@@ -97,6 +101,12 @@ final class TestLeader implements Evaluation, CommandContext {
     @Override
     public void addEffect(byte[] effect) {
         effects.add(effect);
+    }
+
+    @Override
+    public boolean runAside(SideTask task) {
+        aside.accept(task);
+        return true;
     }
 
     @Override

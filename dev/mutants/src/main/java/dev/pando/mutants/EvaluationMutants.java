@@ -120,9 +120,7 @@ final class EvaluationMutants {
                     "evaluation-lets-its-group-quiesce",
                     "A leader stops ticking while a handler runs.",
                     RAFT.edit(
-                            "runtime/append/EvaluationQueue",
-                            "return batch == null && lines.isEmpty();",
-                            "return true;")),
+                            "runtime/append/EvaluationQueue", "return batch == null && lines.isEmpty() &&", "return")),
             Mutant.of(
                     "evaluation-of-a-failed-migration-keeps-its-group-awake",
                     "A group never quiesces after a migration has failed.",

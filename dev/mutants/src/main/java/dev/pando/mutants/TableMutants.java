@@ -78,6 +78,14 @@ final class TableMutants {
                     "A scan misses the rows that the build has not reached.",
                     SERVICE.edit("TableReader", "if (current.isComplete()) {", "if (true) {")),
             Mutant.of(
+                    "ordered-outbox-is-overtaken",
+                    "A message of a strictly ordered outbox overtakes one that has failed.",
+                    SERVICE.edit("DeliveryRound", "holdsUpLaterOnes || ", "")),
+            Mutant.of(
+                    "job-stops-after-a-wrong-clock",
+                    "A job waits for a last run that lies in the future.",
+                    SERVICE.edit("Schedules", "startOfWait(job, lastMs.getAsLong())", "lastMs.getAsLong()")),
+            Mutant.of(
                     "outbox-delivers-a-renamed-field-as-zero",
                     "A waiting message loses a field that a release has renamed.",
                     SERVICE.edit("OutboxRoute", "if (!unknown.isEmpty()) {", "if (false) {")),

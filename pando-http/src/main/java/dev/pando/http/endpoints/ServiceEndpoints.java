@@ -14,6 +14,7 @@ import dev.pando.http.request.Exchange;
 import dev.pando.http.request.RequestFields;
 import dev.pando.http.request.Route;
 import dev.pando.service.store.Browse;
+import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.JsonCalls;
@@ -49,6 +50,9 @@ final class ServiceEndpoints {
                 Route.guarded("GET", "/services/{name}/tables", this::listTables, "consistency"),
                 Route.guarded("POST", "/services/{name}/rows", this::readRows, "consistency"),
                 Route.guarded("POST", "/services/{name}/sql", this::runSql, "consistency"),
+                Route.guarded("GET", "/services/{name}/agenda", this::listAgenda, "consistency", "after", "limit"),
+                Route.guarded("POST", "/services/{name}/agenda/retry", this::retryAgenda),
+                Route.guarded("POST", "/services/{name}/agenda/drop", this::dropFromAgenda),
                 Route.guarded("POST", ServicePaths.ANY_COMMAND, this::rejectUnknown, ServiceCalls.TIMEOUT)
                         .numbered(),
                 Route.guarded("POST", ServicePaths.ANY_QUERY, this::rejectUnknown, ofQuery)
@@ -137,15 +141,50 @@ final class ServiceEndpoints {
     private void browse(
             Exchange exchange, CompletableFuture<ObjectNode> body, Function<RequestFields, Browse> request) {
         CompletableFuture<JsonNode> page = body.thenCompose(fields -> {
-            Served served = services.get(exchange.parameter());
-            if (served == null) {
-                throw notServed(exchange, exchange.parameter());
-            }
+            Served served = named(exchange);
             BuiltIn query = BuiltIn.browse(request.apply(new RequestFields(fields)));
             return context.read(exchange, served.calls.run(query, KeyRequests.consistency(exchange)));
         });
         exchange.then(
                 ServiceProblems.ofBrowse(page), rows -> exchange.respond(200, Exchange.JSON, ExactJson.bytes(rows)));
+    }
+
+    private Served named(Exchange exchange) {
+        Served served = services.get(exchange.parameter());
+        if (served == null) {
+            throw notServed(exchange, exchange.parameter());
+        }
+        return served;
+    }
+
+    private void listAgenda(Exchange exchange) {
+        long limit = exchange.queryNumber("limit", 1, AgendaRequests.MAX_LIMIT).orElse((long) Browse.DEFAULT_LIMIT);
+        BuiltIn query = AgendaRequests.list(exchange.query("after").orElse(""), (int) limit);
+        CompletableFuture<JsonNode> page =
+                context.read(exchange, named(exchange).calls.run(query, KeyRequests.consistency(exchange)));
+        exchange.then(
+                ServiceProblems.ofBrowse(page), items -> exchange.respond(200, Exchange.JSON, ExactJson.bytes(items)));
+    }
+
+    private void retryAgenda(Exchange exchange) {
+        changeAgenda(exchange, exchange.jsonBody().thenApply(body -> AgendaRequests.retry()));
+    }
+
+    private void dropFromAgenda(Exchange exchange) {
+        changeAgenda(
+                exchange,
+                exchange.jsonBody("key").thenApply(body -> AgendaRequests.drop(new RequestFields(body).text("key"))));
+    }
+
+    private void changeAgenda(Exchange exchange, CompletableFuture<BuiltIn> command) {
+        JsonCalls calls = named(exchange).calls;
+        CompletableFuture<Boolean> result = command.thenCompose(parsed -> {
+            // Unlike a command, the list explains why a service has no agenda.
+            CompletableFuture<JsonNode> first = calls.run(AgendaRequests.list("", 1), Consistency.LOCAL);
+            return context.within(first.thenCompose(page -> calls.submit(parsed)));
+        });
+        exchange.confirm(
+                result, () -> new ProblemException(Problem.NOT_FOUND, "The agenda has no item with that key."));
     }
 
     /** Lists only what the caller may read, so that the response reveals no other service. */

@@ -65,7 +65,8 @@ public final class RouteRules {
         add(ADMIN, NAMED_MACHINE, "POST", "/queues/{name}/limit-deliveries");
         add(WRITE, NAMED_MACHINE, "POST", "/counters/{name}/add", "/counters/{name}/compare-and-set");
         add(READ, ANY_MACHINE, "GET", "/services");
-        add(ADMIN, NAMED_MACHINE, "GET", "/services/{name}/tables");
+        add(ADMIN, NAMED_MACHINE, "GET", "/services/{name}/tables", "/services/{name}/agenda");
+        add(ADMIN, NAMED_MACHINE, "POST", "/services/{name}/agenda/retry", "/services/{name}/agenda/drop");
         add(ADMIN, NAMED_MACHINE, "POST", "/services/{name}/rows", "/services/{name}/sql");
         // These only reject an unknown name. A declared command or query has its own route and rule.
         add(READ, ANY_MACHINE, "POST", "/services/{service}/commands/{command}", "/services/{service}/queries/{query}");

@@ -67,8 +67,13 @@ public interface Evaluation {
 
     void clearFailure(Failure.Kind kind);
 
-    /** Runs application code that may block, on another thread. A simulation runs it at once. */
-    default void runAside(Runnable task) {
+    /**
+     * Runs a task on another thread, until it ends or this member's leadership does. A simulation runs it at once.
+     *
+     * @return false if the task was not started, because the leadership is ending
+     */
+    default boolean runAside(SideTask task) {
         task.run();
+        return true;
     }
 }

@@ -106,4 +106,12 @@ public interface Evaluator<R> {
     default @Nullable String objection() {
         return null;
     }
+
+    /**
+     * Describes work in the applied state, such as a scheduled command, for which the application's release has no code;
+     * null if there is none. Called between batches, and never throws.
+     */
+    default @Nullable String findStrandedWork() {
+        return null;
+    }
 }

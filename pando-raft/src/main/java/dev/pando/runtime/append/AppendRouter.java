@@ -333,6 +333,15 @@ public final class AppendRouter {
         inTransit.tick(isLinkToLeaderBusy());
     }
 
+    /** Runs a transfer of the leadership once the services' deliveries have ended, or after a short wait for them. */
+    public void afterSideTasks(Runnable transfer) {
+        if (evaluations == null) {
+            transfer.run();
+        } else {
+            evaluations.afterSideTasks(transfer);
+        }
+    }
+
     private void advanceEvaluations() {
         if (evaluations != null) {
             evaluations.advance();

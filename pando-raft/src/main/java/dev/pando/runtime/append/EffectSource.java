@@ -12,6 +12,14 @@ public interface EffectSource {
     /** Adds the results to a batch, on the state machine loop. */
     void evaluate(EvaluationBatch batch, Runnable then);
 
-    /** Ends the failures that this member has reported as the leader. */
+    /** Starts no further side task, and lets the others end. Returns whether batches have all their results. */
+    boolean windDownSideTasks();
+
+    void resumeSideTasks();
+
+    /** Returns whether a side task has started under this leadership. */
+    boolean hasHadSideTasks();
+
+    /** Cancels the side tasks, and ends the failures that this member has reported as the leader. */
     void leaderChanged();
 }

@@ -38,6 +38,7 @@ final class EvaluationQueue {
     private final AttendanceWatch attendance;
     private final SessionLines lines;
     private final ReturningCallers returning;
+    private final TransferGate transfers;
     private final BacklogSweep sweep = new BacklogSweep();
 
     /** The value of {@link SessionLines#urgentDepartures} when all sessions last had a batch. */
@@ -86,6 +87,7 @@ final class EvaluationQueue {
         this.source = source;
         this.lines = new SessionLines(node.budgets().backlog());
         this.returning = new ReturningCallers(node.loop());
+        this.transfers = new TransferGate(source, node.config().electionTicks() / 2);
     }
 
     /** Called once the node has applied all entries of earlier leaders. The state machines may still lag. */
@@ -103,12 +105,22 @@ final class EvaluationQueue {
         lines.clear();
         returning.clear();
         sweep.reset();
+        transfers.clear();
         machines.makeAllDue();
         source.leaderChanged();
     }
 
     boolean isIdle() {
-        return batch == null && lines.isEmpty();
+        return batch == null && lines.isEmpty() && !transfers.isWaiting();
+    }
+
+    /** See {@link TransferGate}. */
+    void afterSideTasks(Runnable transfer) {
+        transfers.add(transfer);
+        if (transfers.isWaiting()) {
+            machines.makeAllDue();
+            advance();
+        }
     }
 
     /** Returns the replicated time at which a batch is due without a command, or {@code Long.MAX_VALUE}. */
@@ -155,11 +167,12 @@ final class EvaluationQueue {
     }
 
     void tick() {
+        transfers.tick();
         if (!admission.isAccepting()) {
             return;
         }
         boolean hasAttendanceChanged = attendance.takeChange();
-        if (hasAttendanceChanged) {
+        if (hasAttendanceChanged || transfers.isWaiting()) {
             machines.makeAllDue();
         }
         advance();
@@ -173,10 +186,14 @@ final class EvaluationQueue {
         if (batch != null && isEvaluated) {
             appendResults(batch);
         }
+        if (batch == null) {
+            transfers.openIfSettled();
+        }
         if (node.appliedIndex() >= lastEffectIndex) {
             returning.batchCommitted();
         }
-        if (batch == null && (!lines.isEmpty() || dueMs() <= node.core().replicatedTimeMs())) {
+        boolean isDue = !lines.isEmpty() || dueMs() <= node.core().replicatedTimeMs();
+        if (batch == null && isDue && admission.isAccepting()) {
             startBatch();
         }
     }

@@ -102,6 +102,14 @@ public interface NodeContext {
     /** Steps the core with a request, which is built from a new request id. The outcome arrives later on the loop. */
     void request(LongFunction<Event> event, Consumer<Outcome> onOutcome);
 
+    /**
+     * Requests an orderly transfer of this member's leadership, which first waits briefly for running deliveries. There is
+     * no outcome if the leadership ends meanwhile.
+     *
+     * @param target null to let the Raft core choose
+     */
+    void transferLeadership(@Nullable MemberId target, Consumer<Outcome> onOutcome);
+
     /** Appends to this leader's log. Returns the first entry's index, or 0 if the leader cannot accept entries now. */
     long propose(Proposal proposal);
 

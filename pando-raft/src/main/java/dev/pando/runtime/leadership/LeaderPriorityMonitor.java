@@ -105,7 +105,7 @@ public final class LeaderPriorityMonitor {
                     .info(
                             "Transferring leadership to member {}, which has a higher priority, or can run a state machine or a handler that this member cannot.",
                             preferred.brief());
-            node.request(id -> new Event.Transfer(id, preferred), this::onOutcome);
+            node.transferLeadership(preferred, this::onOutcome);
         }
     }
 

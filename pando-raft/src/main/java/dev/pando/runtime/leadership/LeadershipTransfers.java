@@ -1,6 +1,5 @@
 package dev.pando.runtime.leadership;
 
-import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -105,7 +104,7 @@ public final class LeadershipTransfers {
             return;
         }
         Pending transfer = add(request, reply, node.self(), DEADLINE_ELECTION_TIMEOUTS);
-        node.request(id -> new Event.Transfer(id, request.target()), outcome -> {
+        node.transferLeadership(request.target(), outcome -> {
             if (outcome instanceof Outcome.Transferring transferring) {
                 transfer.target = transferring.target();
             } else if (outcome instanceof Outcome.Refused refused) {

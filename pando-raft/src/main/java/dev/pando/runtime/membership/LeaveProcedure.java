@@ -3,7 +3,6 @@ package dev.pando.runtime.membership;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.core.Event;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.append.MemberSession;
@@ -102,7 +101,7 @@ final class LeaveProcedure {
         }
         if (node.isLeader() && transferTicksLeft > 0) {
             if (transferTicksLeft-- % node.config().electionTicks() == 0) {
-                node.request(id -> new Event.Transfer(id, null), outcome -> {});
+                node.transferLeadership(/* target= */ null, outcome -> {});
             }
             return;
         }

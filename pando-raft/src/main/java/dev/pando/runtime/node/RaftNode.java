@@ -332,6 +332,11 @@ public final class RaftNode implements NodeContext {
         step(event.apply(id));
     }
 
+    @Override
+    public void transferLeadership(@Nullable MemberId target, Consumer<Outcome> onOutcome) {
+        components().appends.afterSideTasks(() -> request(id -> new Event.Transfer(id, target), onOutcome));
+    }
+
     /** Whether a {@link #request} waits for its outcome. */
     boolean hasPendingRequests() {
         return !outcomeHandlers.isEmpty();

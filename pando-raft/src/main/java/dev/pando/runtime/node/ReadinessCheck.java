@@ -126,6 +126,9 @@ final class ReadinessCheck {
         } else {
             catchUp.reset();
         }
+        if (readiness.isReady() && machines != null) {
+            machines.waitingWork().runFrom(catchUp.requiredIndex());
+        }
         long aloneSinceNanos = aloneSinceNanos();
         boolean leavesToLeader = aloneSinceNanos != NEVER && otherVoters.isLeaderReplaying();
         loopState = new LoopState(readiness, catchUp.requiredIndex(), aloneSinceNanos, leavesToLeader);
@@ -204,6 +207,11 @@ final class ReadinessCheck {
         Readiness incompatibility = machines == null ? null : machines.stuck().incompatibility();
         if (incompatibility != null) {
             return incompatibility;
+        }
+        Readiness strandedWork =
+                machines == null ? null : machines.waitingWork().problem();
+        if (strandedWork != null) {
+            return strandedWork;
         }
         return isReplaying() && !isLastResort(seen) ? UNCONFIRMED : Readiness.READY;
     }

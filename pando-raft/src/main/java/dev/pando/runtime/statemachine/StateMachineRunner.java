@@ -32,6 +32,7 @@ import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.PressureCompaction;
 import dev.pando.runtime.statemachine.evaluation.BatchEvaluator;
+import dev.pando.runtime.statemachine.evaluation.WaitingWorkCheck;
 import dev.pando.runtime.statemachine.halt.AppliedHistory;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
@@ -102,6 +103,7 @@ public final class StateMachineRunner
     private final MismatchRepair mismatchRepair;
     private final FullDiskRepair fullDiskRepair;
     private final BatchEvaluator evaluator;
+    private final WaitingWorkCheck waitingWork;
     private final AbandonedRuns abandoned;
     private final CallTimeout timeout;
 
@@ -188,6 +190,7 @@ public final class StateMachineRunner
                 monitor.failures(),
                 timeout,
                 () -> progressed(Objects.requireNonNull(machines.state())));
+        this.waitingWork = new WaitingWorkCheck(resources, machines);
         this.dispatcher = new EntryDispatcher(
                 loop,
                 resources.store(),
@@ -402,6 +405,10 @@ public final class StateMachineRunner
             }
         }
         return 0;
+    }
+
+    public WaitingWorkCheck waitingWork() {
+        return waitingWork;
     }
 
     public BatchEvaluator evaluator() {
@@ -692,6 +699,7 @@ public final class StateMachineRunner
         mismatchRepair.check(state.term());
         fullDiskRepair.check();
         evaluator.afterApplying();
+        waitingWork.afterApplying();
         initialFiles.afterBatch(state.index());
         machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified

@@ -14,7 +14,7 @@ public interface AgendaRows {
 
     void put(String key, String json);
 
-    /** Like {@link #put}, for the row of a declared job. That job may be what frees space. */
+    /** Like {@link #put}, for a small row of the leader's own. A job or a delivery may be what frees space. */
     default void putEvenIfFull(String key, String json) {
         put(key, json);
     }

@@ -12,12 +12,11 @@ public interface AgendaScope {
     /** A message as it is stored, and the limit of its outbox. */
     record Message(String outbox, int maxMessages, UUID id, String json) {}
 
-    /** Returns the leader's time since the epoch. */
-    long dateMs();
-
     Encoded encode(Command<?> command);
 
     <M> Message encode(Outbox<M> outbox, M message);
+
+    void onScheduled(StoredAgenda.Due due);
 
     /** Notes that the next due command may have changed. */
     void onScheduleChanged();

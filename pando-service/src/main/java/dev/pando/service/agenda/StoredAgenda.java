@@ -1,6 +1,5 @@
 package dev.pando.service.agenda;
 
-import dev.pando.QuotaExceededException;
 import dev.pando.StateMachine;
 import dev.pando.service.Agenda;
 import dev.pando.service.Command;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +21,17 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code s/ID} holds a scheduled command, and {@code d/TIME/ID} orders those by when they are due.
  *   <li>{@code r/ID} holds the time at which a repeating job has last run.
- *   <li>{@code o/OUTBOX/NUMBER} holds a message, and {@code n/OUTBOX} the last number and the count of messages.
+ *   <li>{@link StoredOutboxes} has the rows of messages.
  * </ul>
  */
 public final class StoredAgenda implements Agenda {
+    static final String DUE = "d/";
+    static final String END_OF_DUE = "d0";
+
     private static final HexFormat HEX = HexFormat.of();
     private static final int MAX_ID_CHARS = 256;
     private static final int DIGITS = 2 * Long.BYTES;
-    private static final String DUE = "d/";
-    private static final int MAX_OUTBOXES = 1_000;
+    private static final int ROWS_PER_READ = 1_000;
 
     private final AgendaRows rows;
 
@@ -47,10 +48,8 @@ public final class StoredAgenda implements Agenda {
         }
     }
 
-    /** A message that waits. */
-    public record Waiting(long number, UUID id, String json) {}
-
-    private record Counts(long lastNumber, long messages) {}
+    /** @param dueMs the time in its {@link Due} */
+    public record Timer(String id, long dueMs, Instant time, String command, String json) {}
 
     public StoredAgenda(AgendaRows rows) {
         this.rows = rows;
@@ -78,11 +77,11 @@ public final class StoredAgenda implements Agenda {
 
     // Each value is a JSON array. Its last element is the application's JSON, which keeps its exact text.
 
-    private static String[] partsOf(String array, int count) {
+    static String[] partsOf(String array, int count) {
         return array.substring(1, array.length() - 1).split(",", count);
     }
 
-    private static String unquoted(String text) {
+    static String unquoted(String text) {
         return text.substring(1, text.length() - 1);
     }
 
@@ -94,31 +93,42 @@ public final class StoredAgenda implements Agenda {
         AgendaScope scope = HandlerRun.currentAgenda();
         AgendaScope.Encoded encoded = scope.encode(Objects.requireNonNull(command, "command"));
         cancel(id);
-        // The leader searches on from a failing command, and would pass over one that is due before it.
-        Due due = Due.of(Math.max(epochMsOf(time), scope.dateMs()), id);
+        Due due = Due.of(epochMsOf(time), id);
         rows.put("s/" + id, "[" + due.timeMs + ",\"" + time + "\",\"" + encoded.name() + "\"," + encoded.json() + "]");
         rows.put(due.position, "1");
-        scope.onScheduleChanged();
+        scope.onScheduled(due);
     }
 
     @Override
     public boolean cancel(String id) {
-        return take(id) != null;
+        AgendaScope scope = HandlerRun.currentAgenda();
+        checkId(Objects.requireNonNull(id, "id"));
+        Timer removed = remove(id);
+        if (removed != null) {
+            scope.onScheduleChanged();
+        }
+        return removed != null;
     }
 
     /** Removes a scheduled command, and returns it; null if there is none. */
-    public AgendaScope.@Nullable Encoded take(String id) {
-        AgendaScope scope = HandlerRun.currentAgenda();
-        checkId(Objects.requireNonNull(id, "id"));
-        String stored = rows.get("s/" + id);
-        if (stored == null) {
-            return null;
+    public @Nullable Timer remove(String id) {
+        Timer timer = find(id);
+        if (timer != null) {
+            rows.remove("s/" + id);
+            rows.remove(Due.of(timer.dueMs, id).position);
         }
-        String[] parts = partsOf(stored, 4);
-        rows.remove("s/" + id);
-        rows.remove(Due.of(Long.parseLong(parts[0]), id).position);
-        scope.onScheduleChanged();
-        return new AgendaScope.Encoded(unquoted(parts[2]), parts[3]);
+        return timer;
+    }
+
+    public @Nullable Timer find(String id) {
+        String stored = rows.get("s/" + id);
+        return stored == null ? null : timerOf(Map.entry("s/" + id, stored));
+    }
+
+    private static Timer timerOf(Map.Entry<String, String> row) {
+        String[] parts = partsOf(row.getValue(), 4);
+        Instant time = Instant.parse(unquoted(parts[1]));
+        return new Timer(row.getKey().substring(2), Long.parseLong(parts[0]), time, unquoted(parts[2]), parts[3]);
     }
 
     @Override
@@ -127,14 +137,14 @@ public final class StoredAgenda implements Agenda {
         List<Scheduled> found = new ArrayList<>();
         String from = prefix;
         while (found.size() < limit) {
-            List<Map.Entry<String, String>> chunk = rows.list(from, "s0", Math.min(limit - found.size(), 1_000));
+            List<Map.Entry<String, String>> chunk =
+                    rows.list(from, "s0", Math.min(limit - found.size(), ROWS_PER_READ));
             for (Map.Entry<String, String> row : chunk) {
                 if (!row.getKey().startsWith(prefix)) {
                     return found;
                 }
-                String[] parts = partsOf(row.getValue(), 4);
-                found.add(new Scheduled(
-                        row.getKey().substring(2), Instant.parse(unquoted(parts[1])), unquoted(parts[2])));
+                Timer timer = timerOf(row);
+                found.add(new Scheduled(timer.id, timer.time, timer.command));
                 from = after(row.getKey());
             }
             if (chunk.isEmpty()) {
@@ -144,14 +154,32 @@ public final class StoredAgenda implements Agenda {
         return found;
     }
 
+    /** Returns the first scheduled command from an id on whose declared name matches; null if there is none. */
+    public @Nullable Timer firstFrom(String id, Predicate<String> command) {
+        List<Map.Entry<String, String>> chunk = rows.list("s/" + id, "s0", 1);
+        while (!chunk.isEmpty()) {
+            for (Map.Entry<String, String> row : chunk) {
+                if (command.test(unquoted(partsOf(row.getValue(), 4)[2]))) {
+                    return timerOf(row);
+                }
+            }
+            chunk = rows.list(after(chunk.getLast().getKey()), "s0", ROWS_PER_READ);
+        }
+        return null;
+    }
+
+    public boolean isScheduled(Due due) {
+        return rows.get(due.position) != null;
+    }
+
     /** No key has a control character. */
-    private static String after(String key) {
+    static String after(String key) {
         return key + '\1';
     }
 
     /** @param position null for the earliest */
     public @Nullable Due dueAfter(@Nullable String position) {
-        List<Map.Entry<String, String>> first = rows.list(position == null ? DUE : after(position), "d0", 1);
+        List<Map.Entry<String, String>> first = rows.list(position == null ? DUE : after(position), END_OF_DUE, 1);
         return first.isEmpty() ? null : Due.at(first.get(0).getKey());
     }
 
@@ -172,65 +200,6 @@ public final class StoredAgenda implements Agenda {
     public <M> void send(Outbox<M> outbox, M message) {
         AgendaScope.Message encoded = HandlerRun.currentAgenda()
                 .encode(Objects.requireNonNull(outbox, "outbox"), Objects.requireNonNull(message, "message"));
-        Counts counts = countsOf(encoded.outbox());
-        if (counts.messages >= encoded.maxMessages()) {
-            throw new QuotaExceededException(
-                    "The " + outbox + " is full with " + counts.messages + " undelivered messages."
-                            + " Check the status for a failing delivery, or raise Outbox.maxMessages().");
-        }
-        long number = counts.lastNumber + 1;
-        rows.put(keyOf(encoded.outbox(), number), "[\"" + encoded.id() + "\"," + encoded.json() + "]");
-        setCounts(encoded.outbox(), new Counts(number, counts.messages + 1));
-    }
-
-    private static String keyOf(String outbox, long number) {
-        return "o/" + outbox + "/" + HEX.toHexDigits(number);
-    }
-
-    private Counts countsOf(String outbox) {
-        String stored = rows.get("n/" + outbox);
-        return stored == null ? new Counts(0, 0) : countsIn(stored);
-    }
-
-    private static Counts countsIn(String stored) {
-        String[] parts = partsOf(stored, 2);
-        return new Counts(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
-    }
-
-    private void setCounts(String outbox, Counts counts) {
-        rows.put("n/" + outbox, "[" + counts.lastNumber + "," + counts.messages + "]");
-    }
-
-    /** Returns the first messages whose numbers are higher than one number, and at most another. */
-    public List<Waiting> waiting(String outbox, long afterNumber, long throughNumber, int limit) {
-        List<Waiting> messages = new ArrayList<>();
-        for (Map.Entry<String, String> row :
-                rows.list(after(keyOf(outbox, afterNumber)), after(keyOf(outbox, throughNumber)), limit)) {
-            String key = row.getKey();
-            String[] parts = partsOf(row.getValue(), 2);
-            long number = HexFormat.fromHexDigitsToLong(key, key.length() - DIGITS, key.length());
-            messages.add(new Waiting(number, UUID.fromString(unquoted(parts[0])), parts[1]));
-        }
-        return messages;
-    }
-
-    /** Removes the messages with some numbers, unless another leader already has. */
-    public void removeDelivered(String outbox, List<Long> numbers) {
-        long removed = 0;
-        for (long number : numbers) {
-            if (rows.get(keyOf(outbox, number)) != null) {
-                rows.remove(keyOf(outbox, number));
-                removed++;
-            }
-        }
-        Counts counts = countsOf(outbox);
-        setCounts(outbox, new Counts(counts.lastNumber, counts.messages - removed));
-    }
-
-    /** Returns the number of messages in all outboxes, including those that this release does not deliver. */
-    public long backlog() {
-        return rows.list("n/", "n0", MAX_OUTBOXES).stream()
-                .mapToLong(row -> countsIn(row.getValue()).messages)
-                .sum();
+        new StoredOutboxes(rows).add(encoded);
     }
 }

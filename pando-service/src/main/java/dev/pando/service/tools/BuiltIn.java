@@ -7,7 +7,7 @@ import dev.pando.service.values.InvalidJsonException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query that every service runs by itself, without a handler. {@code docs/reference/services.md} lists the
+ * A query or an {@linkplain AgendaRequests operator's command} that a service runs by itself, without a handler. {@code docs/reference/services.md} lists the
  * arguments and results.
  */
 public record BuiltIn(String name, JsonNode arguments) {

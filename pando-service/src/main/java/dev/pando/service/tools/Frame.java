@@ -20,7 +20,7 @@ public final class Frame {
     /** A query whose header is the checksum of the outcome that its caller already has. */
     public static final byte CHANGED = 3;
 
-    /** A {@link BuiltIn} query, which has no header. An effect has the form 4. */
+    /** A {@link BuiltIn} query or command, which has no header. An effect has the form 4. */
     public static final byte BUILT_IN = 5;
 
     /** Starts the error for an unknown form, in every release. */
@@ -45,6 +45,17 @@ public final class Frame {
 
     public static byte[] encode(BuiltIn query) {
         return encode(BUILT_IN, query.name(), ExactJson.bytes(query.arguments()));
+    }
+
+    public static boolean isBuiltIn(byte[] frame) {
+        return frame.length > 0 && frame[0] == BUILT_IN;
+    }
+
+    /** Decodes a frame that {@linkplain #isBuiltIn is built in}. */
+    public static BuiltIn builtInOf(byte[] frame) {
+        ByteBuffer bytes = ByteBuffer.wrap(frame).position(1);
+        String name = readName(bytes);
+        return new BuiltIn(name, ExactJson.parse(readJson(bytes)));
     }
 
     /** Reads the form, which must be {@link #PLAIN} or the given one, and returns whether a header follows the name. */

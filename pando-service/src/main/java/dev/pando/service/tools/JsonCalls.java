@@ -24,5 +24,8 @@ public interface JsonCalls {
     /** Waits until a query's reply has another {@link Reply#checksum}. The result is empty after the timeout. */
     CompletableFuture<Optional<Reply>> awaitChange(String query, byte[] json, long checksum, Duration timeout);
 
+    /** Submits one of the commands of {@link AgendaRequests}, and returns its result. */
+    CompletableFuture<Boolean> submit(BuiltIn command);
+
     CompletableFuture<JsonNode> run(BuiltIn query, Consistency consistency);
 }

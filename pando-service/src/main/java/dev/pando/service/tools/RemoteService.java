@@ -55,6 +55,11 @@ public final class RemoteService {
         return Reply.of(name, outcome);
     }
 
+    /** Submits one of the commands of {@link AgendaRequests}, and returns its result. */
+    public boolean submit(BuiltIn command) {
+        return AgendaRequests.resultIn(submit(Frame.encode(command)));
+    }
+
     private byte[] submit(byte[] frame) {
         try {
             return LockedOut.untilRun(
@@ -85,7 +90,8 @@ public final class RemoteService {
         return run(BuiltIn.browse(request), consistency);
     }
 
-    private JsonNode run(BuiltIn query, Consistency consistency) {
+    /** @throws IllegalArgumentException if the member has found a mistake in the query */
+    public JsonNode run(BuiltIn query, Consistency consistency) {
         try {
             return BuiltIn.decodeResult(queries.read(Frame.encode(query), consistency));
         } catch (NotDoneException e) {

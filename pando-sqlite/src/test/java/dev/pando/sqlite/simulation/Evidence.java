@@ -25,6 +25,11 @@ final class Evidence {
     /** The id of each message whose delivery was attempted. */
     final Map<Ledger.Receipt, UUID> delivered = new HashMap<>();
 
+    /** The attempted messages of which no attempt has succeeded. */
+    final Set<Ledger.Receipt> unaccepted = new HashSet<>();
+
+    long lastAttemptedPosition;
+
     final Set<Goal> reached = EnumSet.noneOf(Goal.class);
 
     /** The situations that a long series of seeds must reach. */

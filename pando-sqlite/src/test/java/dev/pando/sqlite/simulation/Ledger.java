@@ -14,6 +14,7 @@ final class Ledger {
     static final Service ORDINARY = named("ordinary");
 
     static final Outbox<Receipt> RECEIPTS = Outbox.of("receipts", Receipt.class);
+    static final Outbox<Receipt> ORDERED_RECEIPTS = RECEIPTS.strictlyOrdered();
 
     private static final Service FIRST_API = named("ledger")
             .command("remind", Remind.class)

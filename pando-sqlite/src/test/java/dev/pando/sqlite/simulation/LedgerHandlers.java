@@ -4,6 +4,7 @@ import dev.pando.CommandContext;
 import dev.pando.StateMachine;
 import dev.pando.service.Agenda;
 import dev.pando.service.Handlers;
+import dev.pando.service.Outbox;
 import dev.pando.service.ReadTransaction;
 import dev.pando.service.TransactionalStore;
 import dev.pando.service.store.EffectStore;
@@ -53,6 +54,8 @@ final class LedgerHandlers {
     private final Consumer<Violation> onViolation;
     private final SeededRandom random;
 
+    private Outbox<Receipt> receipts = Ledger.RECEIPTS;
+
     LedgerHandlers(
             World world,
             SimulatedMachine machine,
@@ -90,8 +93,9 @@ final class LedgerHandlers {
 
     private Handlers<?, ?> onSqlite(StoreProvider<Connection, Connection> provider) {
         TransactionalStore<Connection, Connection> store = () -> provider;
+        receipts = Ledger.ORDERED_RECEIPTS;
         return withoutDeadlines(store, SqlLines::new, context -> dateMs())
-                .onOutbox(Ledger.RECEIPTS, this::deliver)
+                .onOutbox(receipts, this::deliver)
                 .onDue(
                         db -> dueMs(new SqlLines(db)).map(Instant::ofEpochMilli),
                         (db, now) -> expire(new SqlLines(db), now.toEpochMilli()));
@@ -101,7 +105,7 @@ final class LedgerHandlers {
         boolean isFirst = release == Release.FIRST;
         Function<ReadTransaction, Lines> lines = tx -> new TableLines(tx, isFirst, problem -> check(false, problem));
         return withoutDeadlines(TableLines.declared(isFirst), lines, context -> dateMs())
-                .onOutbox(Ledger.RECEIPTS, this::deliver)
+                .onOutbox(receipts, this::deliver)
                 .onDue(TableLines.DUE, (tx, row) -> expire(lines.apply(tx), dateMs()));
     }
 
@@ -168,7 +172,7 @@ final class LedgerHandlers {
     private void plan(Agenda agenda, Line line, long nowMs) {
         if (Evidence.hasReceipt(line)) {
             evidence.promised.add(line.nonce());
-            agenda.send(Ledger.RECEIPTS, new Receipt(line.position(), line.nonce()));
+            agenda.send(receipts, new Receipt(line.position(), line.nonce()));
             agenda.schedule(
                     "reminder-" + line.position() % 3,
                     Instant.ofEpochMilli(nowMs + random.skewed(1, 2_000)),
@@ -177,13 +181,16 @@ final class LedgerHandlers {
     }
 
     private void remind(Lines lines, Remind remind) throws IOException {
-        lines.agenda().orElseThrow().send(Ledger.RECEIPTS, new Receipt(0, remind.nonce()));
+        lines.agenda().orElseThrow().send(receipts, new Receipt(0, remind.nonce()));
         if (random.happens(100)) {
             throw new IOException("A deliberate failure.");
         }
     }
 
     private void deliver(UUID id, Receipt receipt) throws IOException {
+        if (!evidence.delivered.containsKey(receipt)) {
+            checkOrder(receipt);
+        }
         UUID first = evidence.delivered.computeIfAbsent(receipt, any -> id);
         check(first.equals(id), receipt + " was sent twice, or has changed its id");
         check(!evidence.failedRuns.contains(receipt.nonce()), receipt + " comes from a run that has failed");
@@ -191,6 +198,18 @@ final class LedgerHandlers {
         if (random.happens(50)) {
             evidence.reached.add(Goal.DELIVERY_FAILED);
             throw new IOException("A deliberate failure.");
+        }
+        evidence.unaccepted.remove(receipt);
+    }
+
+    /** Checks a receipt's first attempt. The receipts of reminders have no position. */
+    private void checkOrder(Receipt receipt) {
+        boolean mayOvertake = !receipts.equals(Ledger.ORDERED_RECEIPTS);
+        check(mayOvertake || evidence.unaccepted.isEmpty(), receipt + " has overtaken " + evidence.unaccepted);
+        evidence.unaccepted.add(receipt);
+        if (receipt.position() > 0) {
+            check(receipt.position() > evidence.lastAttemptedPosition, receipt + " follows a later receipt");
+            evidence.lastAttemptedPosition = receipt.position();
         }
     }
 

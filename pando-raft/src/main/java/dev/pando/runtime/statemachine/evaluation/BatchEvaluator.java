@@ -10,6 +10,7 @@ import dev.pando.internal.loop.TaskAbandoned;
 import dev.pando.internal.service.Attendance;
 import dev.pando.internal.service.Evaluation;
 import dev.pando.internal.service.Evaluator;
+import dev.pando.internal.service.SideTask;
 import dev.pando.runtime.append.EffectSource;
 import dev.pando.runtime.append.EvaluationBatch;
 import dev.pando.runtime.append.EvaluationBatch.Command;
@@ -55,6 +56,7 @@ public final class BatchEvaluator implements EffectSource {
     private final CallTimeout timeout;
     private final HandlerErrors errors;
     private final Runnable onStoreFailure;
+    private final SideTasks sideTasks = new SideTasks();
 
     /** @param onStoreFailure halts or repairs the state machines that have failed */
     public BatchEvaluator(
@@ -88,7 +90,23 @@ public final class BatchEvaluator implements EffectSource {
     }
 
     @Override
+    public boolean windDownSideTasks() {
+        return sideTasks.windDown();
+    }
+
+    @Override
+    public void resumeSideTasks() {
+        sideTasks.resume();
+    }
+
+    @Override
+    public boolean hasHadSideTasks() {
+        return sideTasks.hasHadAny();
+    }
+
+    @Override
     public void leaderChanged() {
+        sideTasks.cancel();
         loop.execute(() -> errors.clearIf(machine -> true));
     }
 
@@ -337,13 +355,21 @@ public final class BatchEvaluator implements EffectSource {
         }
 
         @Override
-        public void runAside(Runnable task) {
+        public boolean runAside(SideTask task) {
+            boolean isAdmitted = sideTasks.add(task);
+            if (!isAdmitted) {
+                return false;
+            }
+            if (isDiscarded(batch)) {
+                task.cancel(); // the leadership has ended before the task was added
+            }
             ThreadFactory threads = environment.taskThreads();
             if (threads == null) {
                 task.run();
             } else {
                 threads.newThread(task).start();
             }
+            return true;
         }
 
         @Override

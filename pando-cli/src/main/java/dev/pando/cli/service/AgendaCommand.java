@@ -1,0 +1,145 @@
+package dev.pando.cli.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.TerminalText;
+import dev.pando.service.tools.AgendaRequests;
+import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.RemoteService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code pando agenda}. */
+@Command(
+        name = "agenda",
+        description = {
+            "Lists, retries or drops the scheduled commands and the undelivered messages of a transactional service."
+                    + " Needs the role admin on the service.",
+            "list prints one line for each: its key, its command or outbox, its time or its failures, and its content."
+                    + " retry ends the back-off of all that have failed, and interrupts a delivery that hangs. drop"
+                    + " discards those with the given keys, or all with the name of --named.",
+            "With --json: list prints key, name and content, with time for a command, or id and failures for a message."
+                    + " retry prints retried, and drop prints dropped, which is a count."
+        })
+public final class AgendaCommand extends ServiceCommand {
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service's name.")
+    private String serviceName = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ACTION", description = "list, retry or drop. Default: list.")
+    private String action = "list";
+
+    @Parameters(index = "2..*", paramLabel = "KEY", description = "For drop: a key, as list prints it.")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(
+            names = "--named",
+            paramLabel = "NAME",
+            description = "For list and drop: the scheduled runs of this command, or the messages of this outbox.")
+    private @Nullable String name;
+
+    public AgendaCommand(CliContext environment) {
+        super(environment);
+    }
+
+    @Override
+    protected boolean isWrite() {
+        return action.equals("drop");
+    }
+
+    @Override
+    protected void run() {
+        switch (action) {
+            case "list" -> list();
+            case "retry" -> retry();
+            case "drop" -> drop();
+            default -> throw usageError("the action must be list, retry or drop");
+        }
+    }
+
+    private RemoteService openAgenda() {
+        RemoteService service = open(serviceName);
+        JsonNode unused = service.run(AgendaRequests.list("", 1), consistency); // explains why a service has no agenda
+        return service;
+    }
+
+    private void list() {
+        if (!keys.isEmpty()) {
+            throw usageError("list takes no key; use --named to choose a command or an outbox");
+        }
+        forEachItem(open(serviceName), this::printItem);
+    }
+
+    private void printItem(JsonNode item) {
+        if (json) {
+            print(item);
+            return;
+        }
+        String state = item.has("time")
+                ? item.path("time").asText()
+                : item.path("failures").asInt() + " failures";
+        String line = String.join(
+                "  ", item.path("key").asText(), item.path("name").asText(), state, Json.line(item.path("content")));
+        environment.out().println(TerminalText.escapeControls(line));
+    }
+
+    private void forEachItem(RemoteService service, Consumer<JsonNode> use) {
+        String after = "";
+        do {
+            JsonNode page = service.run(AgendaRequests.list(after, AgendaRequests.MAX_LIMIT), consistency);
+            for (JsonNode item : page.path("items")) {
+                if (name == null || item.path("name").asText().equals(name)) {
+                    use.accept(item);
+                }
+            }
+            after = page.hasNonNull("next") ? page.path("next").asText() : "";
+        } while (!after.isEmpty());
+    }
+
+    private void retry() {
+        if (!keys.isEmpty() || name != null) {
+            throw usageError("retry applies to all failed work of the service, so it takes no key and no --named");
+        }
+        boolean isRetried = openAgenda().submit(AgendaRequests.retry());
+        if (json) {
+            print(Json.object().put("retried", isRetried));
+        } else {
+            environment.println("the leader now retries all failed work");
+        }
+    }
+
+    private void drop() {
+        if (keys.isEmpty() == (name == null)) {
+            throw usageError("drop needs either keys or --named");
+        }
+        List<BuiltIn> commands =
+                new ArrayList<>(keys.stream().map(AgendaRequests::drop).toList());
+        RemoteService service = openAgenda();
+        if (name != null) {
+            forEachItem(
+                    service,
+                    item -> commands.add(AgendaRequests.drop(item.path("key").asText())));
+        }
+        int dropped = 0;
+        for (BuiltIn command : commands) {
+            boolean wasWaiting = service.submit(command);
+            dropped += wasWaiting ? 1 : 0;
+        }
+        if (json) {
+            print(Json.object().put("dropped", dropped));
+        } else {
+            environment.println("dropped " + dropped);
+        }
+        if (dropped < keys.size()) {
+            throw new CommandException(
+                    ExitCode.FAILED, (keys.size() - dropped) + " of the keys are not in the agenda, or no longer");
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.pando.runtime.append;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Delays a leadership transfer until the leader's side tasks have ended and their results are in the log. The next
+ * leader then neither overlaps nor repeats a delivery. The wait is limited, because a delivery may hang. Runs on the
+ * node's loop.
+ */
+final class TransferGate {
+    private final EffectSource source;
+    private final int maxTicks;
+    private final List<Runnable> transfers = new ArrayList<>();
+    private int ticksLeft;
+
+    TransferGate(EffectSource source, int maxTicks) {
+        this.source = source;
+        this.maxTicks = maxTicks;
+    }
+
+    boolean isWaiting() {
+        return !transfers.isEmpty();
+    }
+
+    /** Starts a transfer at once if this leadership has had no side task. Otherwise a batch may hold a task's results. */
+    void add(Runnable transfer) {
+        if (!isWaiting()) {
+            ticksLeft = maxTicks;
+        }
+        transfers.add(transfer);
+        boolean unused = source.windDownSideTasks();
+        if (!source.hasHadSideTasks()) {
+            open();
+        }
+    }
+
+    /** Called while no batch is in flight, so that the results of the settled tasks are in the log. */
+    void openIfSettled() {
+        if (!isWaiting()) {
+            return;
+        }
+        boolean areSettled = source.windDownSideTasks();
+        if (areSettled) {
+            open();
+        }
+    }
+
+    void tick() {
+        ticksLeft = Math.max(0, ticksLeft - 1);
+        if (isWaiting() && ticksLeft == 0) {
+            open();
+        }
+    }
+
+    /** No batch runs during a transfer, so no side task can start unless the transfer fails. */
+    private void open() {
+        List<Runnable> ready = List.copyOf(transfers);
+        transfers.clear();
+        source.resumeSideTasks();
+        ready.forEach(Runnable::run);
+    }
+
+    /** Drops the transfers, because the leadership has ended. */
+    void clear() {
+        transfers.clear();
+    }
+}
