@@ -142,7 +142,7 @@ final class BuiltInQueries {
     private byte[] frameOf(RequestType type, BuiltIn.Unprepared request, Object store) {
         byte[] json = request.json().getBytes(UTF_8);
         if (type.kind() == JsonService.Kind.QUERY) {
-            Query<?> query = (Query<?>) type.body().decodeTyped(json, /* isRounded= */ false);
+            Query<?> query = (Query<?>) type.decodeTyped(json, /* isRounded= */ false);
             return service.queries().queries().encode(query);
         }
         Command<?> command =

@@ -170,9 +170,10 @@ final class CommandEvaluator<W> {
                         .time(() -> handlers.ofCommand(request.type).handle(state, request.command, run));
                 Outcome result = new Outcome.Result(request.type.name(), value, null);
                 run.setOutcome(encode(run, result, request.type.result().isImmutable()));
+                request.type.resultTrip().check(value);
             }));
         } catch (RuntimeException e) {
-            Outcome declared = service.declarations().failureOf(e).orElseThrow(() -> e);
+            Outcome declared = service.declarations().exactFailureOf(e).orElseThrow(() -> e);
             run.undo();
             run.setOutcome(run.call(() -> encode(run, declared, /* isKnownToDecode= */ false)));
             run.checkLimits(0);

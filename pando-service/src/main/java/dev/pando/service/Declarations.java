@@ -167,9 +167,23 @@ final class Declarations {
 
     /** Returns the outcome for an exception whose class or superclass is a declared error, and otherwise empty. */
     Optional<Outcome> failureOf(Throwable thrown) {
+        return errorOf(thrown).map(error -> error.toOutcome(thrown));
+    }
+
+    /**
+     * Like {@link #failureOf}, for a call that no member replays.
+     *
+     * @throws IllegalArgumentException if the caller would decode a field as another value
+     */
+    Optional<Outcome> exactFailureOf(Throwable thrown) {
+        errorOf(thrown).ifPresent(error -> error.requireExact(thrown));
+        return failureOf(thrown);
+    }
+
+    private Optional<ErrorType> errorOf(Throwable thrown) {
         for (Class<?> type = thrown.getClass(); type != null; type = type.getSuperclass()) {
             if (byClass.get(type) instanceof ErrorType error) {
-                return Optional.of(error.toOutcome(thrown));
+                return Optional.of(error);
             }
         }
         return Optional.empty();

@@ -149,7 +149,7 @@ record DeclaredJson(Service service) implements JsonService {
 
         private Query<?> queryOf(String name, byte[] json) {
             return (Query<?>)
-                    service.declarations().request(name, Query.class).body().decodeTyped(json, /* isRounded= */ false);
+                    service.declarations().request(name, Query.class).decodeTyped(json, /* isRounded= */ false);
         }
 
         @Override

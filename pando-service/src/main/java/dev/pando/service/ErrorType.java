@@ -8,6 +8,7 @@ import dev.pando.service.values.DateTimeSeconds;
 import dev.pando.service.values.JsonSchemas;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.Property;
+import dev.pando.service.values.RoundTrip;
 import dev.pando.service.values.Types;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -29,7 +30,7 @@ final class ErrorType implements Declarations.Declared {
     /** Creates an instance of the class from a message. */
     private final Constructor<?> constructor;
 
-    private record Part(Property property, JsonType json) {
+    private record Part(Property property, JsonType json, RoundTrip trip) {
         @Nullable Object copyFrom(Throwable error) {
             Object value = property.read(error);
             try {
@@ -55,7 +56,8 @@ final class ErrorType implements Declarations.Declared {
         this.type = type;
         this.constructor = constructorFromMessage(type);
         for (Property property : Property.allOf(mapper.constructType(type))) {
-            parts.put(property.name(), new Part(property, JsonType.of(property.type(), mapper)));
+            JsonType json = JsonType.of(property.type(), mapper);
+            parts.put(property.name(), new Part(property, json, new RoundTrip(json, mapper)));
         }
     }
 
@@ -97,6 +99,11 @@ final class ErrorType implements Declarations.Declared {
 
     DateTimeSeconds times() {
         return times;
+    }
+
+    /** @throws IllegalArgumentException if the caller would decode a field as another value */
+    void requireExact(Throwable error) {
+        parts.values().forEach(part -> part.trip().check(part.property().read(error)));
     }
 
     /** Copies the fields, because they may refer to the state. */

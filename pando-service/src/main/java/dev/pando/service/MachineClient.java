@@ -95,6 +95,7 @@ final class MachineClient implements ServiceClient {
     private RequestType check(Object request) {
         RequestType type = service.declarations()
                 .request(Objects.requireNonNull(request, "request").getClass());
+        type.requireExactKeys();
         Nulls.check(request);
         return type;
     }

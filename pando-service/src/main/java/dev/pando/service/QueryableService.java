@@ -96,6 +96,9 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
         try {
             Outcome outcome = counters.time(() -> outcomeOf(type, handler));
             byte[] json = OutcomeJson.encode(service.declarations(), outcome, CallMemory.PROCESS);
+            if (outcome instanceof Outcome.Result result) {
+                type.resultTrip().check(result.value);
+            }
             counters.ended(outcome);
             return new EncodedOutcome(json, outcomes);
         } catch (Exception | Error e) {
@@ -108,7 +111,7 @@ abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>,
         try {
             return new Outcome.Result(type.name(), handler.call(), null);
         } catch (RuntimeException e) {
-            return service.declarations().failureOf(e).orElseThrow(() -> e);
+            return service.declarations().exactFailureOf(e).orElseThrow(() -> e);
         }
     }
 

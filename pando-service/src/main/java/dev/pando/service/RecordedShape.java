@@ -2,13 +2,16 @@ package dev.pando.service;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.pando.service.tables.KeyShape;
+import dev.pando.service.values.FieldHistory;
 import dev.pando.service.values.Fingerprint;
+import dev.pando.service.values.RowLayout;
 import dev.pando.service.values.RowShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a service has recorded about one table's rows. It is a row itself, of a table that no application can declare,
@@ -18,17 +21,32 @@ import java.util.TreeMap;
  * @param value the form of the values in that release
  * @param releases the checksums of that release's forms and of earlier ones, to which a rollback may return
  * @param newNames the earlier name of each field that a release has begun to write under a name that its predecessor
- *     could not read
+ *     could not read. Only release 0.7 depends on it
+ * @param history null if release 0.7 has recorded the shape
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-record RecordedShape(KeyShape key, RowShape value, List<Long> releases, SortedMap<String, String> newNames) {
+record RecordedShape(
+        KeyShape key,
+        RowShape value,
+        List<Long> releases,
+        SortedMap<String, String> newNames,
+        @Nullable FieldHistory history) {
     private static final int MAX_RELEASES = 32;
 
-    static RecordedShape first(KeyShape key, RowShape value) {
-        return new RecordedShape(key, value, List.of(checksumOf(key, value)), new TreeMap<>());
+    static RecordedShape first(KeyShape key, RowLayout layout) {
+        RowShape value = layout.shape();
+        return new RecordedShape(
+                key, value, List.of(checksumOf(key, value)), new TreeMap<>(), FieldHistory.NONE.followedBy(layout));
     }
 
-    RecordedShape followedBy(KeyShape nextKey, RowShape nextValue, Map<String, String> renamed) {
+    /** Returns the history of the fields once a release with this layout has led. */
+    FieldHistory historyWith(RowLayout layout) {
+        FieldHistory past = history == null ? FieldHistory.of(value, newNames) : history;
+        return past.followedBy(layout);
+    }
+
+    RecordedShape followedBy(KeyShape nextKey, RowLayout layout, Map<String, String> renamed) {
+        RowShape nextValue = layout.shape();
         List<Long> all = new ArrayList<>(releases);
         Long checksum = checksumOf(nextKey, nextValue);
         all.remove(checksum);
@@ -36,7 +54,11 @@ record RecordedShape(KeyShape key, RowShape value, List<Long> releases, SortedMa
         SortedMap<String, String> names = new TreeMap<>(newNames);
         names.putAll(renamed);
         return new RecordedShape(
-                nextKey, nextValue, all.subList(Math.max(0, all.size() - MAX_RELEASES), all.size()), names);
+                nextKey,
+                nextValue,
+                all.subList(Math.max(0, all.size() - MAX_RELEASES), all.size()),
+                names,
+                historyWith(layout));
     }
 
     boolean hasHad(KeyShape someKey, RowShape someValue) {

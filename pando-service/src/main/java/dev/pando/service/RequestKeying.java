@@ -19,7 +19,7 @@ record RequestKeying(UUID id, @Nullable String request) {
     /** Decodes a command that a person has typed, and attaches the key if there is one. */
     static Command<?> typedCommand(
             Service service, RequestType type, byte[] json, @Nullable String key, boolean isRounded) {
-        Command<?> command = (Command<?>) type.body().decodeTyped(json, isRounded);
+        Command<?> command = (Command<?>) type.decodeTyped(json, isRounded);
         return key == null ? command : of(key).apply(service, type, command);
     }
 

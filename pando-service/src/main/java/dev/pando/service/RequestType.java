@@ -7,8 +7,10 @@ import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.values.JsonType;
+import dev.pando.service.values.MapKeys;
 import dev.pando.service.values.Nulls;
 import dev.pando.service.values.RequestJson;
+import dev.pando.service.values.RoundTrip;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A declared command or query. Only a command has a role and features.
  *
+ * @param garbledKeys the class of map keys in the request or its result that cannot arrive; null if there is none
  * @param role what a remote caller needs; null for the usual role
  */
 record RequestType(
@@ -25,6 +28,8 @@ record RequestType(
         Class<?> type,
         RequestJson body,
         JsonType result,
+        RoundTrip resultTrip,
+        @Nullable Class<?> garbledKeys,
         @Nullable AccessRole role,
         List<Feature> features)
         implements Declarations.Declared {
@@ -42,11 +47,15 @@ record RequestType(
             throw new IllegalArgumentException(
                     "State the type of its result, as in " + kind.getSimpleName() + "<String>.");
         }
-        return new RequestType(name, type, new RequestJson(type, mapper), JsonType.of(result, mapper), null, List.of());
+        RequestJson body = new RequestJson(type, mapper);
+        JsonType json = JsonType.ofResult(result, mapper);
+        Class<?> inBody = body.findGarbledKeys();
+        Class<?> garbledKeys = inBody == null ? MapKeys.findGarbled(json) : inBody;
+        return new RequestType(name, type, body, json, new RoundTrip(json, mapper), garbledKeys, null, List.of());
     }
 
     RequestType withRole(AccessRole required) {
-        return new RequestType(name, type, body, result, required, features);
+        return new RequestType(name, type, body, result, resultTrip, garbledKeys, required, features);
     }
 
     RequestType since(int version, Predicate<Object> isUsedBy) {
@@ -55,7 +64,7 @@ record RequestType(
         }
         List<Feature> more = new ArrayList<>(features);
         more.add(new Feature(version, isUsedBy));
-        return new RequestType(name, type, body, result, role, List.copyOf(more));
+        return new RequestType(name, type, body, result, resultTrip, garbledKeys, role, List.copyOf(more));
     }
 
     int highestVersion() {
@@ -78,6 +87,21 @@ record RequestType(
 
     boolean hasResult() {
         return !result.isVoid();
+    }
+
+    /** Rejects a new call if a map's keys cannot arrive. The log may hold such commands, so it stays declared. */
+    void requireExactKeys() {
+        if (garbledKeys != null) {
+            throw new IllegalArgumentException("The " + this + " or its result has a map whose keys would change,"
+                    + " because JSON holds a " + garbledKeys.getSimpleName() + " as the text of its toString()."
+                    + " Annotate that class's one field with @JsonValue, or use a List of records.");
+        }
+    }
+
+    /** See {@link RequestJson#decodeTyped}. */
+    Object decodeTyped(byte[] json, boolean isRounded) {
+        requireExactKeys();
+        return body.decodeTyped(json, isRounded);
     }
 
     byte[] encodePlain(Object request) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.StoredKey;
-import dev.pando.service.values.Property;
 import dev.pando.service.values.RowJson;
 import java.util.HashMap;
 import java.util.List;
@@ -15,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * A declared table with the encodings of its rows, which depend on the service's mapper and on the table's recorded
  * shape. Immutable.
  *
- * @param newNames see {@link RecordedShape#newNames}
+ * @param renamed this release's name for each other name under which rows may have a field
  * @param objection why this release must not use the table; null if it may
  */
 record TableCodec<K, V>(
         Table<K, V> table,
         KeyCodec<K> keys,
         RowJson<V> values,
-        Map<String, String> newNames,
+        Map<RowJson.Field, String> renamed,
         @Nullable String objection) {
     /** @throws IllegalArgumentException if the mapper cannot write or read the values of a table */
     static Map<String, TableCodec<?, ?>> byName(List<Table<?, ?>> tables, ObjectMapper mapper) {
@@ -54,11 +53,9 @@ record TableCodec<K, V>(
 
     /** Without this check, the field would read as missing. */
     private void requireNotRenamed(RowJson.Field unknown) {
-        String oldName = newNames.get(unknown.name());
-        if (oldName != null
-                && Property.readableOf(unknown.owner()).stream()
-                        .anyMatch(field -> field.name().equals(oldName))) {
-            throw new IllegalArgumentException("Another release has written its field " + oldName + " as "
+        String ownName = renamed.get(unknown);
+        if (ownName != null) {
+            throw new IllegalArgumentException("Another release has written its field " + ownName + " as "
                     + unknown.name() + ". Annotate that field with @JsonAlias(\"" + unknown.name() + "\").");
         }
     }

@@ -7,8 +7,10 @@ import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.StoredKey;
 import dev.pando.service.tools.ExactJson;
+import dev.pando.service.values.FieldHistory;
 import dev.pando.service.values.LostParts;
 import dev.pando.service.values.RowJson;
+import dev.pando.service.values.RowLayout;
 import dev.pando.service.values.RowShape;
 import dev.pando.service.values.ShapeChanges;
 import dev.pando.service.values.UndecodableException;
@@ -17,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * a change that is unclear, or that a stored row proves to be wrong. Used on the state machine thread.
  */
 final class TableFit<K, V> {
-    /** Bounds the time of a search for such a row. Any later one still fails the calls that read it. */
+    /** Bounds the search for a row that fails to decode. Any later one still fails the calls that read it. */
     private static final int MAX_SEARCHED_ROWS = 200_000;
 
     private final TableCodec<K, V> declared;
     private final ObjectMapper mapper;
+    private final RowLayout layout;
     private final RowShape valueShape;
     private final byte[] shapeKey;
 
@@ -37,6 +41,11 @@ final class TableFit<K, V> {
     private @Nullable RecordedShape recorded;
 
     private KeyShape.Bound<K> keys;
+
+    // These follow from the recorded history and this release. They protect each read, whatever a search has found.
+    private FieldHistory history = FieldHistory.NONE;
+    private RowJson<V> values;
+    private Map<RowJson.Field, String> renamed = Map.of();
 
     /** Null unless this release is new to a table with a recorded shape. */
     private @Nullable ShapeChanges changes;
@@ -53,15 +62,16 @@ final class TableFit<K, V> {
     TableFit(TableCodec<K, V> declared, ObjectMapper mapper) {
         this.declared = declared;
         this.mapper = mapper;
-        this.valueShape = declared.values().shape();
+        this.values = declared.values();
+        this.layout = values.layout();
+        this.valueShape = layout.shape();
         this.shapeKey = KeyShape.TABLE.encode(declared.table().name());
         this.keys = KeyShape.bind(declared.keys(), mapper, null);
     }
 
     /** Returns the codec for the handlers, which fails their calls if there is an objection. */
     TableCodec<K, V> codec() {
-        Map<String, String> newNames = recorded == null ? Map.of() : recorded.newNames();
-        return new TableCodec<>(declared.table(), keys.codec(), declared.values(), newNames, objection);
+        return new TableCodec<>(declared.table(), keys.codec(), values, renamed, objection);
     }
 
     String name() {
@@ -80,7 +90,8 @@ final class TableFit<K, V> {
     boolean isSettled() {
         return recorded != null
                 && recorded.key().equals(keys.shape())
-                && recorded.value().equals(valueShape);
+                && recorded.value().equals(valueShape)
+                && history.equals(recorded.history());
     }
 
     /** Reads the recorded shape. {@link #check} must follow. */
@@ -92,6 +103,9 @@ final class TableFit<K, V> {
         }
         recorded = latest;
         keys = KeyShape.bind(declared.keys(), mapper, latest.key());
+        history = latest.historyWith(layout);
+        values = values.requiring(layout.nullablePrimitivesIn(history));
+        renamed = layout.renamedIn(history);
         changes = latest.hasHad(keys.shape(), valueShape) ? null : new ShapeChanges(latest.value(), valueShape);
         isSearched = false;
         witness = null;
@@ -130,10 +144,22 @@ final class TableFit<K, V> {
 
     private Iterator<Row> scan(Rows rows) {
         byte[] start = declared.keys().start();
-        Iterable<Row> all = () -> rows.scan(start, KeyCodec.endOf(start), /* isDescending= */ false);
-        return StreamSupport.stream(all.spliterator(), false)
+        return range(rows, start, KeyCodec.endOf(start))
                 .limit(MAX_SEARCHED_ROWS)
                 .iterator();
+    }
+
+    /** Begins at the last witness, so that a rewrite in the order of the keys causes no search from the start. */
+    private Iterator<Row> scanAll(Rows rows) {
+        byte[] start = declared.keys().start();
+        byte[] middle = witness == null ? start : witness;
+        return Stream.concat(range(rows, middle, KeyCodec.endOf(start)), range(rows, start, middle))
+                .iterator();
+    }
+
+    private static Stream<Row> range(Rows rows, byte[] lowest, byte[] end) {
+        Iterable<Row> all = () -> rows.scan(lowest, end, /* isDescending= */ false);
+        return StreamSupport.stream(all.spliterator(), false);
     }
 
     /** Finds a change that would give any row another meaning. */
@@ -165,12 +191,7 @@ final class TableFit<K, V> {
         if (known != null) {
             return known;
         }
-        // A written row may have been replaced later in its batch.
-        Iterator<Row> candidates = isSearched && witness == null
-                ? written.stream()
-                        .filter(row -> Arrays.equals(rows.get(row.key()), row.value()))
-                        .iterator()
-                : scan(rows);
+        Iterator<Row> candidates = candidates(rows, written, changes);
         isSearched = true;
         witness = null;
         while (candidates.hasNext()) {
@@ -182,6 +203,16 @@ final class TableFit<K, V> {
             }
         }
         return null;
+    }
+
+    private Iterator<Row> candidates(Rows rows, List<Row> written, ShapeChanges found) {
+        if (isSearched && witness == null) {
+            // A written row may have been replaced later in its batch.
+            return written.stream()
+                    .filter(row -> Arrays.equals(rows.get(row.key()), row.value()))
+                    .iterator();
+        }
+        return found.mayLoseData() ? scanAll(rows) : scan(rows);
     }
 
     private boolean hasSuspects(ShapeChanges found, RecordedShape old) {
@@ -208,7 +239,7 @@ final class TableFit<K, V> {
                     + " or first remove such rows with the previous release.";
         }
         try {
-            RowJson.Decoded<V> decoded = declared.values().decode(row.value());
+            RowJson.Decoded<V> decoded = values.decode(row.value());
             String lost = lostPartOf(row, decoded.value(), found);
             if (lost != null) {
                 return subject + " would lose data in "
@@ -223,8 +254,11 @@ final class TableFit<K, V> {
                             + ". Keep that name in @JsonAlias until all rows are rewritten.")
                     .orElse(null);
         } catch (UndecodableException e) {
-            boolean isNew =
-                    found.suspectPaths().stream().anyMatch(path -> e.path().endsWith(path));
+            boolean isNew = found.suspectPaths().stream()
+                    .anyMatch(path -> e.path().endsWith(path) || (e.isMissing() && path.endsWith(e.path())));
+            if (isNew && e.isMissing()) {
+                return subject + " does not fit. " + e.getMessage();
+            }
             return isNew
                     ? subject + " does not fit. " + e.getMessage()
                             + " Give a renamed constant or case its old name in @JsonProperty or @JsonTypeName."
@@ -236,7 +270,7 @@ final class TableFit<K, V> {
         if (found.retypedPaths().isEmpty()) {
             return null;
         }
-        byte[] rewritten = declared.values().encodeKnown(value);
+        byte[] rewritten = values.encodeKnown(value);
         return new LostParts(found.retypedPaths()).find(ExactJson.parse(row.value()), ExactJson.parse(rewritten));
     }
 
@@ -253,9 +287,9 @@ final class TableFit<K, V> {
                                         .unclearRenames()
                                         .isEmpty()));
         RecordedShape next = startsOver
-                ? RecordedShape.first(keys.shape(), valueShape)
+                ? RecordedShape.first(keys.shape(), layout)
                 : Objects.requireNonNull(recorded)
-                        .followedBy(keys.shape(), valueShape, changes == null ? Map.of() : changes.newNames());
+                        .followedBy(keys.shape(), layout, changes == null ? Map.of() : changes.newNames());
         return new Row(shapeKey, next.encode());
     }
 }

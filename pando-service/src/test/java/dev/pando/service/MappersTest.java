@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -216,6 +217,46 @@ final class MappersTest {
                 .withMessageContainingAll("a List or a Set", "names");
         assertThatThrownBy(() -> call(mapper, Rank.class, new Rank(names), rank -> scores.descendingMap()))
                 .hasMessageContaining("a Map or a List");
+    }
+
+    record Choice(String name) {}
+
+    record Tally() implements Command<List<Map<Choice, Integer>>> {}
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void commandWhoseResultHasRecordsAsKeysFailsBeforeItsHandlerRuns(ObjectMapper mapper) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> call(mapper, Tally.class, new Tally(), tally -> {
+                    throw new AssertionError("The handler has run.");
+                }))
+                .withMessageContainingAll("Choice", "@JsonValue");
+    }
+
+    static final class Noted {
+        Optional<String> note;
+    }
+
+    @Test
+    void missingOptionalOfAClassInTheLogIsEmptyOnlyFromLevelSeven() {
+        RequestJson request = new RequestJson(Noted.class, JsonType.newMapper());
+        byte[] json = "{}".getBytes(UTF_8);
+
+        assertThat(((Noted) request.decode(json, 6)).note).isNull();
+        assertThat(((Noted) request.decode(json, 7)).note).isEmpty();
+    }
+
+    record Total(int sum, int added) {}
+
+    @Test
+    void resultOfAnotherReleaseMayLackAPrimitiveButNotHaveNullForIt() {
+        ObjectMapper mapper = JsonType.newMapper();
+        JsonType result = JsonType.ofResult(mapper.constructType(Total.class), mapper);
+
+        assertThat(result.decode("{\"sum\":1}".getBytes(UTF_8))).isEqualTo(new Total(1, 0));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> result.decode("{\"sum\":null}".getBytes(UTF_8)))
+                .withMessageContaining("sum");
     }
 
     @Test

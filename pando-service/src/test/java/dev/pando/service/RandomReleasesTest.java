@@ -106,7 +106,7 @@ final class RandomReleasesTest {
         return new Type(fields, random.nextBoolean(), "");
     }
 
-    /** Changes the first field, which is never optional. Renaming an optional one needs its annotation. */
+    /** Changes the first field, which is never optional. */
     private static Type change(Type before, SplittableRandom random) {
         List<Field> fields = new ArrayList<>(before.fields);
         Field first = fields.get(0);

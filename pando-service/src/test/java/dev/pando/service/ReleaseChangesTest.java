@@ -10,6 +10,10 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Readiness;
+import dev.pando.service.values.FieldHistory;
+import dev.pando.service.values.JsonType;
+import dev.pando.service.values.RowJson;
+import dev.pando.service.values.RowLayout;
 import dev.pando.testkit.TestCluster;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +64,30 @@ final class ReleaseChangesTest {
     record ReadsBoth(@JsonAlias("title") String name, int count) {}
 
     record WritesNew(@JsonAlias("name") String title, int count) {}
+
+    record RenamedOptional(String name, int count, Optional<String> remark) {}
+
+    record WritesThird(@JsonAlias("title") String label, int count) {}
+
+    record Third(String label, int count) {}
+
+    record Both(String title, int count, Optional<String> name) {}
+
+    record OptionalCount(String name, Optional<Integer> count) {}
+
+    record BoxedCount(String name, Integer count) {}
+
+    record Address(Optional<String> street) {}
+
+    record Customer(String city, Address address) {}
+
+    record FullAddress(Optional<String> street, Optional<String> city) {}
+
+    record MovedCustomer(FullAddress address) {}
+
+    record Chain(Optional<Integer> count, Optional<Chain> next) {}
+
+    record CountedChain(int count, Optional<CountedChain> next) {}
 
     record Listed(List<String> tags, Map<String, Integer> counts) {}
 
@@ -230,6 +259,21 @@ final class ReleaseChangesTest {
         Release<?, ?> canceled = Release.of(Status.CANCELED, 1);
         return Stream.of(
                 Arguments.of(ITEM, Release.ofValue(new Unannotated("", 0)), "drops the field name and adds title"),
+                Arguments.of(
+                        Release.ofValue(new WithOptional("tea", 2, Optional.of("hot"))),
+                        Release.ofValue(new RenamedOptional("", 0, Optional.empty())),
+                        "drops the field note and adds remark"),
+                Arguments.of(
+                        Release.ofValue(new Customer("York", new Address(Optional.empty()))),
+                        Release.ofValue(new MovedCustomer(new FullAddress(Optional.empty(), Optional.empty()))),
+                        "drops the field city and adds address.city"),
+                Arguments.of(
+                        Release.ofValue(new OptionalCount("tea", Optional.empty())), ITEM, "Item.count has no value"),
+                Arguments.of(
+                        Release.ofValue(
+                                new Chain(Optional.of(1), Optional.of(new Chain(Optional.empty(), Optional.empty())))),
+                        Release.ofValue(new CountedChain(0, Optional.empty())),
+                        "CountedChain.next.count has no value"),
                 Arguments.of(ITEM, IN_RENAMED_TABLE, "adds table 'renamed'"),
                 Arguments.of(ITEM, Release.ofValue(new Timed("", Instant.EPOCH)), "Timed.count"),
                 Arguments.of(Release.ofValue(new Wider("", 1L << 40)), ITEM, "Item.count"),
@@ -409,6 +453,88 @@ final class ReleaseChangesTest {
         second.write(between.addMember(second.tables()));
 
         assertThatThrownBy(() -> ITEM.assertReadBy(old)).hasMessageContaining("has written its field name as title");
+    }
+
+    /** A release searches no row that is written after it has led, so only the read can notice this one. */
+    @Test
+    void unsearchedRowUnderAnyEarlierNameFailsItsRead() throws Exception {
+        Release<String, Third> last = Release.ofValue(new Third("tea", 2));
+        OpenTables old = new OpenTables(dir, ITEM.tables());
+        old.lead();
+        old.addMember(Release.ofValue(new WritesNew("", 0)).tables()).lead();
+        old.addMember(Release.ofValue(new WritesThird("", 0)).tables()).lead();
+        OpenTables upgraded = old.addMember(last.tables());
+        upgraded.lead();
+
+        old.run(tx -> tx.put(ITEM.table, "k", ITEM.value));
+
+        assertThatThrownBy(() -> last.assertReadBy(upgraded)).hasMessageContaining("its field label as name");
+    }
+
+    @Test
+    @Tag("slow")
+    void releaseThatWouldLoseDataObjectsAtAnySizeOfTable() throws Exception {
+        Table<Integer, Listed> listed = Table.of("t", Integer.class, Listed.class);
+        Listed harmless = new Listed(List.of(), Map.of());
+        Listed repeating = new Listed(List.of("a", "a"), Map.of());
+        OpenTables old = new OpenTables(dir, Tables.onHeap(listed));
+        old.lead();
+        old.run(tx -> IntStream.range(0, 200_000).forEach(key -> tx.put(listed, key, harmless)));
+        old.run(tx -> tx.put(listed, 200_000, repeating));
+
+        OpenTables upgraded = old.addMember(Tables.onHeap(Table.of("t", Integer.class, Distinct.class)));
+
+        assertThat(upgraded.store.objection()).contains("The row 200000 would lose data");
+        old.run(tx -> tx.put(listed, 0, repeating));
+        old.run(tx -> tx.put(listed, 200_000, harmless));
+        assertThat(upgraded.store.objection()).contains("The row 0 would lose data");
+    }
+
+    @Test
+    void earlierNameMayBeGivenToANewField() throws Exception {
+        Release<?, ?> second = Release.ofValue(new WritesNew("tea", 2));
+        Release<?, ?> third = Release.ofValue(new Unannotated("tea", 2));
+        Release<?, ?> fourth = Release.ofValue(new Both("tea", 2, Optional.of("new")));
+        OpenTables old = started(ITEM);
+        second.write(old.addMember(second.tables()));
+        OpenTables member = old.addMember(third.tables());
+        third.write(member);
+
+        fourth.write(old.addMember(fourth.tables()));
+
+        third.assertReadBy(member);
+    }
+
+    static Stream<Object> valuesWithoutACount() {
+        return Stream.of(new OptionalCount("tea", Optional.empty()), new BoxedCount("tea", null));
+    }
+
+    @ParameterizedTest
+    @MethodSource("valuesWithoutACount")
+    void primitiveFieldReadsNoZeroAfterARollback(Object value) throws Exception {
+        Release<?, ?> nullable = Release.ofValue(value);
+        OpenTables upgraded = started(ITEM).addMember(nullable.tables());
+        nullable.write(upgraded);
+
+        OpenTables rolledBack = upgraded.addMember(ITEM.tables());
+        rolledBack.lead();
+
+        assertThatThrownBy(() -> ITEM.assertReadBy(rolledBack)).hasMessageContaining("Item.count has no value");
+    }
+
+    @Test
+    void shapeOfReleaseSevenShowsOptionalAndRenamedFields() {
+        RowLayout earlier = new RowJson<>(OptionalCount.class, JsonType.newMapper()).layout();
+        RowLayout own = new RowJson<>(Item.class, JsonType.newMapper()).layout();
+
+        FieldHistory history = FieldHistory.of(earlier.shape(), Map.of("name", "title", "title", "label"))
+                .followedBy(own);
+
+        assertThat(own.nullablePrimitivesIn(history)).containsExactly(new RowJson.Field(Item.class, "count"));
+        assertThat(own.renamedIn(history))
+                .isEqualTo(Map.of(
+                        new RowJson.Field(Item.class, "title"), "name",
+                        new RowJson.Field(Item.class, "label"), "name"));
     }
 
     @Test

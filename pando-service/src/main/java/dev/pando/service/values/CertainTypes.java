@@ -75,9 +75,11 @@ final class CertainTypes {
     }
 
     private static boolean hasOnlyNames(Class<?> type) {
-        if (Types.isOfJdk(type)) {
-            return true;
-        }
+        return Types.isOfJdk(type) || jacksonAnnotationsOf(type).allMatch(NAMING::contains);
+    }
+
+    /** Returns Jackson's annotations on a class, its interfaces and its own members. */
+    static Stream<Class<?>> jacksonAnnotationsOf(Class<?> type) {
         return Stream.of(
                         new Class<?>[] {type},
                         type.getInterfaces(),
@@ -86,8 +88,8 @@ final class CertainTypes {
                         type.getDeclaredConstructors())
                 .<AnnotatedElement>flatMap(Stream::of)
                 .flatMap(element -> Stream.of(element.getAnnotations()))
-                .map(Annotation::annotationType)
-                .noneMatch(annotation -> isOfJackson(annotation) && !NAMING.contains(annotation));
+                .<Class<?>>map(Annotation::annotationType)
+                .filter(CertainTypes::isOfJackson);
     }
 
     private static boolean isOfJackson(Class<?> annotation) {

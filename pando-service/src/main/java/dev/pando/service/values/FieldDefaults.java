@@ -43,16 +43,12 @@ final class FieldDefaults {
     private FieldDefaults() {}
 
     /**
-     * Returns the primitive fields that creating an instance provably leaves alone. Kotlin requires a default, but
-     * leaves a zero out of the class file.
+     * Returns those of a class's fields that creating an instance provably leaves alone.
      *
      * @param hasArguments false if the constructor without parameters creates the instance
      */
-    static List<Property> lackingIn(Class<?> type, boolean hasArguments) {
-        List<Property> primitives = Property.readableOf(type).stream()
-                .filter(field -> field.type().isPrimitive())
-                .toList();
-        if (primitives.isEmpty() || Types.isOfKotlin(type)) {
+    static List<Property> lackingIn(Class<?> type, List<Property> fields, boolean hasArguments) {
+        if (fields.isEmpty()) {
             return List.of();
         }
         FieldDefaults defaults = new FieldDefaults();
@@ -64,7 +60,7 @@ final class FieldDefaults {
             return List.of();
         }
         Set<Symbol> reached = defaults.reachedByConstructors(hasArguments);
-        return primitives.stream()
+        return fields.stream()
                 .filter(field -> !reached.contains(new Symbol(
                         field.field().getName(), field.field().getType().descriptorString())))
                 .toList();

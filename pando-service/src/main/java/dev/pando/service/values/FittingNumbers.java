@@ -2,21 +2,25 @@ package dev.pando.service.values;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.Module;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.type.ArrayType;
 import java.io.IOException;
 import java.lang.reflect.Array;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,41 +28,56 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a mapper reject a request's number that its field would change: 200 for a byte, 1e39 for a float, or 2 for a
- * boolean. A fraction is rounded to the nearest float or double, because that is what those types mean.
+ * Makes a mapper reject a request's scalar that its field would change: 200 for a byte, 1e39 for a float, 2 for a
+ * boolean, the text NaN for a number, or an empty text for anything that reads it as null. A fraction is rounded to the
+ * nearest float or double, because that is what those types mean.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class FittingNumbers extends BeanDeserializerModifier {
-    private static final Set<Class<?>> SCALARS = Set.of(Byte.class, Float.class, Double.class, Boolean.class);
+    private static final Pattern DECIMAL = Pattern.compile("[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]+)?");
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
     private static final Pattern NOT_ZERO = Pattern.compile("[+-]?[0.]*[1-9].*");
 
-    /** A number does not fit its field. */
+    /** A scalar does not fit its field. */
     static final class MisfitException extends JsonMappingException {
         MisfitException(@Nullable JsonParser in, String problem) {
             super(in, problem);
         }
     }
 
-    static Module module() {
-        return new SimpleModule("pando-fitting-numbers").setDeserializerModifier(new FittingNumbers());
+    /** Leaves out {@code byte[]}, whose elements are commonly written from 0 to 255. */
+    static Module moduleFor(ObjectMapper mapper) {
+        SimpleModule module = new SimpleModule("pando-fitting-numbers").setDeserializerModifier(new FittingNumbers());
+        for (Class<?> array : List.of(float[].class, double[].class, boolean[].class)) {
+            checkElements(array, mapper, module);
+        }
+        return module;
+    }
+
+    /** Jackson 2.15 passes no array of primitives to a modifier. */
+    @SuppressWarnings("unchecked") // the deserializer returns arrays of that class
+    private static void checkElements(Class<?> array, ObjectMapper mapper, SimpleModule module) {
+        JsonDeserializer<?> usual;
+        try {
+            usual = ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                    .createDummyInstance(mapper.getDeserializationConfig())
+                    .findNonContextualValueDeserializer(mapper.constructType(array));
+        } catch (JsonMappingException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        if (!Types.isOfApplication(usual)) {
+            module.addDeserializer((Class<Object>) array, new Elements(usual));
+        }
     }
 
     @Override
     public JsonDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
         Class<?> type = Types.boxed(bean.getBeanClass());
-        boolean isChecked = SCALARS.contains(type) || type == Object.class || type == Number.class;
-        return isChecked && !Types.isOfApplication(usual) ? new Checked(usual, SCALARS.contains(type)) : usual;
-    }
-
-    /** Leaves out {@code byte[]}, whose elements are commonly written from 0 to 255. */
-    @Override
-    public JsonDeserializer<?> modifyArrayDeserializer(
-            DeserializationConfig config, ArrayType type, BeanDescription bean, JsonDeserializer<?> usual) {
-        boolean isChecked =
-                List.of(float[].class, double[].class, boolean[].class).contains(type.getRawClass());
-        return isChecked && !Types.isOfApplication(usual) ? new Elements(usual) : usual;
+        boolean isScalar =
+                (Types.isScalar(type) && type != String.class && !Types.isOptionalNumber(type)) || type == Date.class;
+        boolean isChecked = Types.isOfJdk(type) && (isScalar || type == Object.class || type == Number.class);
+        return isChecked && !Types.isOfApplication(usual) ? new Checked(usual, isScalar) : usual;
     }
 
     @Override
@@ -102,6 +121,9 @@ final class FittingNumbers extends BeanDeserializerModifier {
             throw new MisfitException(in, "is out of range");
         }
         if (value instanceof Float || value instanceof Double) {
+            if (!DECIMAL.matcher(text).matches()) {
+                throw new MisfitException(in, "must be a number");
+            }
             double real = ((Number) value).doubleValue();
             if ((real == 0 || Double.isInfinite(real)) && NOT_ZERO.matcher(text).matches()) {
                 throw new MisfitException(in, "is out of range");
@@ -127,12 +149,21 @@ final class FittingNumbers extends BeanDeserializerModifier {
 
         @Override
         public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
-            if (!isScalar) {
+            boolean isText = in.hasToken(JsonToken.VALUE_STRING);
+            if (!isScalar && !isText) {
                 return super.deserialize(in instanceof Untyped ? in : new Untyped(in), context);
             }
             String text = in.getText().strip();
+            boolean isUnwrapped = in.isExpectedStartArrayToken(); // a mapper may read [1] as 1
             Object value = super.deserialize(in, context);
-            check(text, value, in);
+            boolean isWanted = context.isEnabled(DeserializationFeature.ACCEPT_EMPTY_STRING_AS_NULL_OBJECT);
+            boolean isLostText = isText && value == null && !isWanted;
+            if (isLostText || (!isText && value instanceof Character)) {
+                throw new MisfitException(in, "must be " + ScalarSchemas.nounOf(handledType()));
+            }
+            if (!isUnwrapped) {
+                check(text, value, in);
+            }
             return value;
         }
     }

@@ -449,7 +449,8 @@ public final class JsonSchemas {
             }
             ObjectNode schema = orAny(() -> of(part, serializer, writer.getTypeSerializer(), place));
             properties.set(writer.getName(), isNullable ? orNull(schema) : schema);
-            if (!isNullable && isAlwaysWritten(type, writer, place.serializers.getConfig())) {
+            boolean mayBeAbsent = isNullable && type.isRecordType();
+            if (!mayBeAbsent && isAlwaysWritten(type, writer, place.serializers.getConfig())) {
                 required.add(writer.getName());
             }
         }
@@ -470,10 +471,8 @@ public final class JsonSchemas {
         if (owner.isRecordType()) {
             return !Types.isOptional(writer.getType().getRawClass());
         }
-        return writer.getType().isPrimitive()
-                && MissingFields.requiredFieldsOf(
-                                bean, config, /* hasArguments= */ bean.findDefaultConstructor() == null)
-                        .containsKey(writer.getName());
+        boolean hasArguments = bean.findDefaultConstructor() == null;
+        return MissingFields.requiredFieldsOf(bean, config, hasArguments).containsKey(writer.getName());
     }
 
     /** Returns whether a mapper may leave out even a primitive. */

@@ -94,7 +94,18 @@ public final class JsonType {
      * @throws IllegalArgumentException if the mapper cannot write or read a part of the type
      */
     public static JsonType of(JavaType type, ObjectMapper mapper) {
-        return new JsonType(type, ExactTrees.mapperFor(type, exact(type, mapper)), /* isRequest= */ false);
+        return new JsonType(type, lenient(type, mapper), /* isRequest= */ false);
+    }
+
+    /** Like {@link #of}, but rejects a null for a primitive, which a member with another release may send. */
+    public static JsonType ofResult(JavaType type, ObjectMapper mapper) {
+        ObjectMapper own = lenient(type, mapper).copy();
+        AddedPrimitives.rejectNulls(own);
+        return new JsonType(type, own, /* isRequest= */ false);
+    }
+
+    private static ObjectMapper lenient(JavaType type, ObjectMapper mapper) {
+        return EmptyOptionals.mapperFor(type, ExactTrees.mapperFor(type, exact(type, mapper)));
     }
 
     /** Ignoring a part of a request would change its effect, so an unknown property is an error. */
@@ -226,7 +237,7 @@ public final class JsonType {
         // Jackson cannot parse all text that it writes, and a failure here would halt the service.
         try (TokenBuffer tokens = new TokenBuffer(complete, /* hasNativeIds= */ false)) {
             write(value, tokens);
-            return read(tokens.asParser());
+            return reader.withAttribute(EmptyOptionals.KEEPS_NULLS, true).readValue(tokens.asParser());
         } catch (IOException e) {
             throw encodingFailed(e);
         }

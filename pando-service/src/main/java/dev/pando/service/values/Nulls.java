@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
@@ -55,11 +56,22 @@ public final class Nulls {
         }
     }
 
+    /** Whether a search enters the records that a component holds. */
+    private enum Depth {
+        OWN,
+        NESTED
+    }
+
     private Nulls() {}
 
     /** Accepts any annotation named {@code Nullable}, on the field or anywhere in its type. */
     static boolean isMarked(Field field) {
         String annotations = field.getAnnotatedType() + Arrays.toString(field.getAnnotations());
+        return annotations.contains("Nullable(");
+    }
+
+    static boolean isMarked(Method getter) {
+        String annotations = getter.getAnnotatedReturnType() + Arrays.toString(getter.getAnnotations());
         return annotations.contains("Nullable(");
     }
 
@@ -78,7 +90,7 @@ public final class Nulls {
 
     /** @throws IllegalArgumentException if a record has a null in a component that is not marked as nullable */
     public static void check(Object value) {
-        Found found = find(value);
+        Found found = find(value, Depth.NESTED);
         if (found != null) {
             throw new IllegalArgumentException(found.property() + " is null or contains null. If that is allowed,"
                     + " make it an Optional, or mark it with JSpecify's @Nullable.");
@@ -87,7 +99,13 @@ public final class Nulls {
 
     /** Returns the JSON path of the first null that {@link #check} rejects, such as {@code lines[0].item}, or else null. */
     static @Nullable String pathOfFirst(Object value, DeserializationConfig config) {
-        Found found = find(value);
+        Found found = find(value, Depth.NESTED);
+        return found == null ? null : found.path().apply(config);
+    }
+
+    /** Does the same without entering the records that this one holds. */
+    static @Nullable String pathOfOwn(Object record, DeserializationConfig config) {
+        Found found = find(record, Depth.OWN);
         return found == null ? null : found.path().apply(config);
     }
 
@@ -101,7 +119,7 @@ public final class Nulls {
         }
         for (Component component : COMPONENTS.get(type)) {
             Found found =
-                    findIn(arguments[names.indexOf(component.property().field().getName())], component);
+                    findIn(arguments[names.indexOf(component.property().field().getName())], component, Depth.OWN);
             if (found != null) {
                 return found.within(component.property()).path().apply(config);
             }
@@ -109,12 +127,12 @@ public final class Nulls {
         return null;
     }
 
-    private static @Nullable Found find(Object value) {
+    private static @Nullable Found find(Object value, Depth depth) {
         if (!(value instanceof Record)) {
             return null;
         }
         for (Component component : COMPONENTS.get(value.getClass())) {
-            Found found = findIn(component.property().read(value), component);
+            Found found = findIn(component.property().read(value), component, depth);
             if (found != null) {
                 return found.within(component.property());
             }
@@ -122,28 +140,28 @@ public final class Nulls {
         return null;
     }
 
-    private static @Nullable Found findIn(@Nullable Object part, Component component) {
+    private static @Nullable Found findIn(@Nullable Object part, Component component, Depth depth) {
         if (part instanceof String || part instanceof Number) {
             return null; // testing the commonest values for the interfaces below would be slow
         }
         if (part == null) {
             return component.mayBeNull() ? null : new Found(component.property(), config -> "");
         } else if (part instanceof Optional<?> optional) {
-            return optional.isPresent() ? findIn(optional.get(), component) : null;
+            return optional.isPresent() ? findIn(optional.get(), component, depth) : null;
         } else if (part instanceof Collection<?> elements) {
-            return findInAll(elements, component);
+            return findInAll(elements, component, depth);
         } else if (part instanceof Map<?, ?> map) {
-            return findInValues(map, component);
+            return findInValues(map, component, depth);
         } else if (part instanceof Object[] array) {
-            return findInAll(Arrays.asList(array), component);
+            return findInAll(Arrays.asList(array), component, depth);
         }
-        return find(part);
+        return depth == Depth.NESTED ? find(part, depth) : null;
     }
 
-    private static @Nullable Found findInAll(Collection<?> elements, Component component) {
+    private static @Nullable Found findInAll(Collection<?> elements, Component component, Depth depth) {
         int index = 0;
         for (Object element : elements) {
-            Found found = findIn(element, component);
+            Found found = findIn(element, component, depth);
             if (found != null) {
                 return element == null ? found : found.within("[" + index + "]");
             }
@@ -152,9 +170,9 @@ public final class Nulls {
         return null;
     }
 
-    private static @Nullable Found findInValues(Map<?, ?> map, Component component) {
+    private static @Nullable Found findInValues(Map<?, ?> map, Component component, Depth depth) {
         for (Map.Entry<?, ?> entry : map.entrySet()) {
-            Found found = findIn(entry.getValue(), component);
+            Found found = findIn(entry.getValue(), component, depth);
             if (found != null) {
                 return entry.getValue() == null ? found : found.within(String.valueOf(entry.getKey()));
             }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class RequestJson {
     private final JsonType exact;
 
+    /** Also reads a missing optional in a plain class as empty, where release 0.7 leaves it null. */
+    private final JsonType filling;
+
     /** Rounds the decimals in a {@code JsonNode} to doubles, as release 0.6 does. */
     private final JsonType rounding;
 
@@ -25,6 +28,7 @@ public final class RequestJson {
     /** Leaves out computed properties, but adds no field; null if both forms have the same properties. */
     private final @Nullable JsonType reduced;
 
+    private final RoundTrip roundTrip;
     private final boolean mayBeSorted;
     private final DecodedSize decodedSize;
 
@@ -44,6 +48,8 @@ public final class RequestJson {
         ObjectMapper ordered = JsonType.exact(type, own);
         this.rounding = JsonType.ofRequest(type, ordered);
         this.exact = JsonType.ofRequest(type, ExactTrees.mapperFor(type, ordered));
+        this.filling = JsonType.ofRequest(type, EmptyOptionals.mapperFor(type, exact.mapper()));
+        this.roundTrip = new RoundTrip(filling, mapper);
         this.original = JsonType.ofRequest(type, complete);
         this.decodedSize = DecodedSize.of(type);
         this.reduced = reduction.changesAnything()
@@ -69,13 +75,14 @@ public final class RequestJson {
         return own;
     }
 
-    /** @throws IllegalArgumentException if a sorted collection in the request would lose its order, or see {@link #checkNew} */
+    /** @throws IllegalArgumentException if the members would decode another request, or see {@link #checkNew} */
     public byte[] encode(Object request) {
         byte[] json = exact.encode(request);
         checkNew(json);
         if (mayBeSorted) {
             exact.requireOrderIsKept(json);
         }
+        roundTrip.check(request);
         if (reduced == null) {
             return json;
         }
@@ -103,6 +110,11 @@ public final class RequestJson {
         return known;
     }
 
+    /** See {@link MapKeys#findGarbled}. */
+    public @Nullable Class<?> findGarbledKeys() {
+        return MapKeys.findGarbled(exact);
+    }
+
     public DecodedSize decodedSize() {
         return decodedSize;
     }
@@ -122,7 +134,10 @@ public final class RequestJson {
         if (protocolLevel < FeatureLevel.SERVICE_OUTCOMES) {
             return original.decode(json);
         }
-        return (protocolLevel < FeatureLevel.EXACT_TREES ? rounding : exact).decodeInAnyOrder(json);
+        if (protocolLevel < FeatureLevel.EXACT_TREES) {
+            return rounding.decodeInAnyOrder(json);
+        }
+        return (protocolLevel < FeatureLevel.EMPTY_OPTIONALS ? exact : filling).decodeInAnyOrder(json);
     }
 
     /**

@@ -109,7 +109,7 @@ final class RowForms extends SimpleModule {
 
     /** Names the class only as text, so that a service runs without the module {@code java.sql}. */
     @SuppressWarnings({"JavaUtilDate", "JavaInstantGetSecondsGetNano"}) // only the fraction of a second matters
-    private static boolean hasNanos(Date date) {
+    static boolean hasNanos(Date date) {
         return date.getClass().getName().equals("java.sql.Timestamp")
                 && date.toInstant().getNano() % 1_000_000 != 0;
     }
@@ -139,12 +139,7 @@ final class RowForms extends SimpleModule {
         if (INTEGERS.contains(MethodType.methodType(type).wrap().returnType())) {
             return new WholeNumber(usual);
         }
-        List<Property> optionals = type.isRecord()
-                ? List.of()
-                : Property.readableOf(type).stream()
-                        .filter(field -> Types.isOptional(field.field().getType()))
-                        .toList();
-        return optionals.isEmpty() ? usual : new EmptyOptionals(usual, optionals);
+        return EmptyOptionals.readerOf(type, usual);
     }
 
     private static final class Writer extends JsonSerializer<Object>
@@ -237,32 +232,6 @@ final class RowForms extends SimpleModule {
             Object value = super.deserialize(in, context);
             if (text != null && !text.equals(String.valueOf(value))) {
                 return context.reportInputMismatch(this, "The text '%s' is not the number %s", text, value);
-            }
-            return value;
-        }
-    }
-
-    /** Jackson leaves a field null if a row lacks it. */
-    private static final class EmptyOptionals extends DelegatingDeserializer {
-        private final List<Property> optionals;
-
-        EmptyOptionals(JsonDeserializer<?> usual, List<Property> optionals) {
-            super(usual);
-            this.optionals = optionals;
-        }
-
-        @Override
-        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
-            return new EmptyOptionals(usual, optionals);
-        }
-
-        @Override
-        public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
-            Object value = super.deserialize(in, context);
-            for (Property field : optionals) {
-                if (field.field().getDeclaringClass().isInstance(value) && field.read(value) == null) {
-                    field.write(value, field.absentValue());
-                }
             }
             return value;
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
@@ -34,6 +35,10 @@ public final class RowJson<V> {
     private final JsonType usual;
     private final JsonType full;
     private final ObjectReader reader;
+
+    /** See {@link #requiring}. */
+    private final Set<Field> required;
+
     private final ValueComparison comparison;
     private final DecodedSize decodedSize;
 
@@ -57,22 +62,44 @@ public final class RowJson<V> {
         this.usual = JsonType.ofRequest(declared, mappers.usual());
         this.full = JsonType.ofRequest(declared, mappers.full());
         this.comparison = new ValueComparison(mappers.full());
-        this.reader = mappers.full()
-                .readerFor(type)
+        this.reader = readerOf(type, mappers.full());
+        this.required = Set.of();
+        this.decodedSize = DecodedSize.of(declared);
+    }
+
+    private RowJson(RowJson<V> base, Set<Field> required) {
+        this.type = base.type;
+        this.isCertain = base.isCertain;
+        this.mappers = base.mappers;
+        this.usual = base.usual;
+        this.full = base.full;
+        this.comparison = base.comparison;
+        Module checking = NullablePrimitives.moduleFor(required, mappers.usual().getDeserializationConfig());
+        this.reader = readerOf(type, mappers.full().copy().registerModule(checking));
+        this.required = required;
+        this.decodedSize = base.decodedSize;
+    }
+
+    private static ObjectReader readerOf(Class<?> type, ObjectMapper mapper) {
+        return mapper.readerFor(type)
                 .withHandler(new UnknownFieldHandler())
                 .with(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
                 .without(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
                 .without(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
                 .without(DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES);
-        this.decodedSize = DecodedSize.of(declared);
+    }
+
+    /** Returns a copy that rejects a row without one of these primitive fields, instead of reading 0 or false. */
+    public RowJson<V> requiring(Set<Field> fields) {
+        return fields.equals(required) ? this : new RowJson<>(this, fields);
     }
 
     public DecodedSize decodedSize() {
         return decodedSize;
     }
 
-    public RowShape shape() {
-        return new ShapeFinder(mappers.usual()).find(mappers.usual().constructType(type));
+    public RowLayout layout() {
+        return new ShapeFinder(mappers.usual()).layoutOf(mappers.usual().constructType(type));
     }
 
     private static final class UnknownFieldHandler extends DeserializationProblemHandler {
@@ -154,7 +181,7 @@ public final class RowJson<V> {
         List<Field> outer = UNKNOWN.get();
         UNKNOWN.set(null);
         try (JsonParser in = new ExactNumbers(reader.createParser(encoded))) {
-            V value = reader.readValue(in);
+            V value = required.isEmpty() ? reader.readValue(in) : readRequired(in);
             if (value == null) {
                 throw new IOException("It decodes to null.");
             }
@@ -164,6 +191,17 @@ public final class RowJson<V> {
             throw new UndecodableException(type, e);
         } finally {
             UNKNOWN.set(outer);
+        }
+    }
+
+    private @Nullable V readRequired(JsonParser in) throws IOException {
+        try (UnsetFields unset = UnsetFields.begin()) {
+            V value = reader.readValue(in);
+            UnsetFields.Pending missing = unset.first();
+            if (missing != null) {
+                throw new UndecodableException(type, missing);
+            }
+            return value;
         }
     }
 

@@ -53,6 +53,7 @@ record RowMappers(ObjectMapper usual, ObjectMapper full, Set<String> removedName
 
     /** A mapper that writes an enum or a boolean as a number must also read it. */
     private static void rejectGuesses(JavaType type, ObjectMapper mapper) {
+        AddedPrimitives.rejectNulls(mapper);
         if (!mayWritePositions(type, mapper)) {
             mapper.enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
         }

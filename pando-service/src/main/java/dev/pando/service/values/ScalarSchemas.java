@@ -99,6 +99,9 @@ final class ScalarSchemas {
 
     /** Describes the usual values of a class for an error message, as in "an integer". */
     static String nounOf(Class<?> type) {
+        if (type == Number.class) {
+            return "a number";
+        }
         Scalar scalar = SCALARS.get(Types.boxed(type));
         if (scalar == null) {
             return type.isArray() || Collection.class.isAssignableFrom(type) ? "an array" : "an object";

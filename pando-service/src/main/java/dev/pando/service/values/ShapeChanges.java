@@ -21,14 +21,24 @@ public final class ShapeChanges {
     private final List<String> unclearRenames = new ArrayList<>();
     private final Set<String> suspectPaths = new TreeSet<>();
     private final Set<String> retypedPaths = new TreeSet<>();
+
+    /** The fields that were optional, and are not any more. */
+    private final Set<String> requiredPaths = new TreeSet<>();
+
     private final Set<String> droppedAliases = new TreeSet<>();
     private final Map<String, String> newNames = new TreeMap<>();
 
+    /** The path of each field that is gone without a declaration, and of each that is new, by their names. */
+    private final Map<String, String> droppedPaths = new TreeMap<>();
+
+    private final Map<String, String> addedPaths = new TreeMap<>();
+
     public ShapeChanges(RowShape recorded, RowShape own) {
         compare("", recorded, own);
+        droppedPaths.forEach(this::findMove);
     }
 
-    /** Describes each object that has lost a field and gained a required one, with the remedy. */
+    /** Describes each object that has lost a field and gained one, and each field that has moved, with the remedy. */
     public List<String> unclearRenames() {
         return unclearRenames;
     }
@@ -46,6 +56,11 @@ public final class ShapeChanges {
     /** Returns the names under which rows may still have a field that this release reads only under another. */
     public Set<String> droppedAliases() {
         return droppedAliases;
+    }
+
+    /** Returns whether a row may have data that this release would lose, or lack a value that it needs. */
+    public boolean mayLoseData() {
+        return !retypedPaths.isEmpty() || !droppedAliases.isEmpty() || !requiredPaths.isEmpty();
     }
 
     /** Returns the recorded name for each new name that the recorded release cannot read. */
@@ -90,17 +105,30 @@ public final class ShapeChanges {
             if (oldName != null) {
                 dropped.remove(oldName);
                 compareField(path, oldName, Objects.requireNonNull(old.parts().get(oldName)), name, field);
-            } else if (field.isRequired()) {
-                added.add(name);
+                return;
+            }
+            added.add(name);
+            addedPaths.put(name, path + "." + name);
+            if (field.isRequired()) {
                 suspectPaths.add(path); // the constructor may reject the missing value
             }
         });
+        dropped.forEach(name -> droppedPaths.put(name, path + "." + name));
         if (!dropped.isEmpty() && !added.isEmpty()) {
             String from = dropped.iterator().next();
             String prefix = path.isEmpty() ? "" : path.substring(1) + ".";
             unclearRenames.add("This release drops the field " + prefix + from + " and adds " + prefix + added.get(0)
                     + ". If that is a rename, annotate the new field with @JsonProperty(\"" + from
                     + "\"). Otherwise annotate its class with @JsonIgnoreProperties(\"" + from + "\").");
+        }
+    }
+
+    private void findMove(String name, String from) {
+        String to = addedPaths.get(name);
+        if (to != null) {
+            unclearRenames.add("This release drops the field " + from.substring(1) + " and adds " + to.substring(1)
+                    + ". To move a field, keep both until the rows are rewritten. Otherwise annotate the class that had"
+                    + " it with @JsonIgnoreProperties(\"" + name + "\").");
         }
     }
 
@@ -122,6 +150,10 @@ public final class ShapeChanges {
                 .forEach(droppedAliases::add);
         if (!name.equals(oldName)) {
             newNames.put(name, oldName);
+        }
+        if (own.isRequired() && !old.isRequired()) { // a row may have no value
+            suspectPaths.add(path + "." + name);
+            requiredPaths.add(path + "." + name);
         }
         compare(path + "." + name, old, own);
     }

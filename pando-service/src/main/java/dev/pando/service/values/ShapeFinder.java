@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +29,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Derives a {@link RowShape} from what a mapper reads. Not thread-safe. */
+/** Derives a {@link RowLayout} from what a mapper reads. Not thread-safe. */
 final class ShapeFinder {
     private static final RowShape ANY = RowShape.of(RowShape.ANY, Map.of());
 
@@ -37,14 +38,26 @@ final class ShapeFinder {
     /** The types that contain the current one. */
     private final Set<JavaType> enclosing = new HashSet<>();
 
+    /** The names of the parts that lead to the current one. */
+    private final List<String> path = new ArrayList<>();
+
+    private final Map<List<String>, RowLayout.Slot> slots = new HashMap<>();
+
     private int partCount;
 
     ShapeFinder(ObjectMapper mapper) {
         this.mapper = mapper;
     }
 
-    RowShape find(JavaType type) {
-        return find(type, /* isCase= */ false, Set.of());
+    RowLayout layoutOf(JavaType type) {
+        return new RowLayout(find(type, /* isCase= */ false, Set.of()), slots);
+    }
+
+    private RowShape findPart(String name, JavaType type, boolean isCase, Set<String> removed) {
+        path.add(name);
+        RowShape part = find(type, isCase, removed);
+        path.removeLast();
+        return part;
     }
 
     /** @param removed what an annotation on the field, and not on its class, names as removed */
@@ -61,14 +74,14 @@ final class ShapeFinder {
                     RowShape.MAP,
                     Map.of(
                             "key",
-                            find(type.getKeyType()),
+                            findPart("key", type.getKeyType(), /* isCase= */ false, Set.of()),
                             "value",
-                            find(type.getContentType(), /* isCase= */ false, removed)));
+                            findPart("value", type.getContentType(), /* isCase= */ false, removed)));
         }
         if (type.isContainerType() && !type.hasRawClass(byte[].class) && !type.hasRawClass(char[].class)) {
             return RowShape.of(
                     type.isTypeOrSubTypeOf(Set.class) ? RowShape.SET : RowShape.LIST,
-                    Map.of("element", find(type.getContentType(), /* isCase= */ false, removed)));
+                    Map.of("element", findPart("element", type.getContentType(), /* isCase= */ false, removed)));
         }
         boolean isNew = enclosing.add(type);
         if (!isNew && !isCase) {
@@ -141,7 +154,7 @@ final class ShapeFinder {
             }
             JavaType specialized = mapper.getTypeFactory()
                     .constructSpecializedType(type, found, /* relaxedCompatibilityCheck= */ true);
-            cases.put(name, find(specialized, /* isCase= */ true, removed));
+            cases.put(name, findPart(name, specialized, /* isCase= */ true, removed));
         }
         return RowShape.of(RowShape.CASES, cases);
     }
@@ -158,10 +171,18 @@ final class ShapeFinder {
         Map<String, RowShape> fields = new HashMap<>();
         for (SettableBeanProperty property : properties.values()) {
             if (!property.isIgnorable() && !property.isInjectionOnly()) {
+                addSlot(reader.handledType(), property);
                 fields.put(property.getName(), ofField(type, property));
             }
         }
         return RowShape.of(RowShape.OBJECT, fields).withRemoved(removed);
+    }
+
+    private void addSlot(Class<?> owner, SettableBeanProperty property) {
+        List<String> place = new ArrayList<>(path);
+        place.add(property.getName());
+        RowJson.Field field = new RowJson.Field(owner, property.getName());
+        slots.put(place, new RowLayout.Slot(field, property.getType().isPrimitive()));
     }
 
     private RowShape ofField(JavaType owner, SettableBeanProperty property) {
@@ -169,7 +190,8 @@ final class ShapeFinder {
                 || property.getAnnotation(JsonFormat.class) != null;
         RowShape content = hasOwnForm
                 ? ANY
-                : find(
+                : findPart(
+                        property.getName(),
                         property.getType(),
                         /* isCase= */ false,
                         namesIn(property.getAnnotation(JsonIgnoreProperties.class)));

@@ -66,7 +66,10 @@ final class TypedJson {
         ObjectMapper checking = exact.mapper().copy().registerModule(Exponents.checkingText());
         this.lenient = JsonType.ofRequest(exact.type(), checking).reorderingReader();
         this.mapper = checking.copy()
-                .registerModules(FittingNumbers.module(), MissingFields.moduleFor(exact.type()))
+                .registerModules(
+                        FittingNumbers.moduleFor(checking),
+                        UnwrappedFields.module(),
+                        MissingFields.moduleFor(exact.type()))
                 .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                 .configure(
                         DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS,
@@ -92,9 +95,9 @@ final class TypedJson {
     Object decode(byte[] json, boolean isRounded) {
         checkExponentsOfNumbers(json); // without the quick test of the bytes, because Jackson also reads UTF-16
         Object request;
-        String omitted;
+        UnsetFields.Pending omitted;
         try (JsonParser parser = parserOf(json);
-                MissingFields.Unset unset = MissingFields.Unset.begin()) {
+                UnsetFields unset = UnsetFields.begin()) {
             request = read(parser, isRounded ? reader.withAttribute(ExactTrees.ONLY_DOUBLES, true) : reader);
             omitted = unset.first();
         } catch (IOException e) {
@@ -105,7 +108,7 @@ final class TypedJson {
         }
 
         if (omitted != null) {
-            throw invalid(omitted, "is missing, and has no default", null);
+            throw invalid(omitted.path(), "is missing, and has no default", null);
         }
         String missing = Nulls.pathOfFirst(request, mapper.getDeserializationConfig());
         if (missing != null) {

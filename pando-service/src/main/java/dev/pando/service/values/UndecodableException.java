@@ -20,7 +20,18 @@ public final class UndecodableException extends IllegalArgumentException {
         this.path = pathOf(cause);
     }
 
-    /** Returns the names that lead to the failing part, each after a dot. */
+    UndecodableException(Class<?> type, UnsetFields.Pending missing) {
+        super(reasonOf(type, missing) + " Make it an Optional, or first give it a value in each row.");
+        this.reason = reasonOf(type, missing);
+        this.path = "." + missing.name();
+    }
+
+    /** Returns whether the row lacks a field that must have a value. */
+    public boolean isMissing() {
+        return getCause() == null;
+    }
+
+    /** Returns the names that lead to the failing part, each after a dot. For a missing field, it has only the last. */
     public String path() {
         return path;
     }
@@ -44,6 +55,11 @@ public final class UndecodableException extends IllegalArgumentException {
         String reason = cause instanceof JsonProcessingException json ? json.getOriginalMessage() : cause.getMessage();
         return "Cannot decode " + type.getSimpleName() + pathOf(cause) + " from JSON: "
                 + String.valueOf(reason).replaceFirst("\\.?$", ".");
+    }
+
+    private static String reasonOf(Class<?> type, UnsetFields.Pending missing) {
+        return "The field " + type.getSimpleName() + "." + missing.path() + " has no value, which its type "
+                + missing.field().field().getType() + " cannot hold.";
     }
 
     private static String adviceFor(IOException cause) {

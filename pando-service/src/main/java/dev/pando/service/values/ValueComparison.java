@@ -76,7 +76,7 @@ final class ValueComparison {
     }
 
     /** Returns the first difference, or null if there is none. */
-    @Nullable Difference find(Object value, Object copy) {
+    @Nullable Difference find(Object value, @Nullable Object copy) {
         return new Walk().compare(value, copy, null);
     }
 
@@ -306,7 +306,7 @@ final class ValueComparison {
                             == other.getTimeZone().getOffset(timeMs);
         }
         if (value instanceof Date one && copy instanceof Date other) {
-            return one.getTime() == other.getTime();
+            return RowForms.hasNanos(one) ? one.equals(other) : one.getTime() == other.getTime();
         }
         if (value instanceof Pattern one && copy instanceof Pattern other && one.flags() != other.flags()) {
             return false;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -16,6 +17,8 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +29,8 @@ final class TypedJsonTest {
         long cents;
         int count = 1;
         boolean isGift = false;
-        String note;
+
+        @Nullable String note;
     }
 
     static class Order {
@@ -34,7 +38,7 @@ final class TypedJsonTest {
         @JsonProperty("order-id")
         int id;
 
-        List<Line> lines;
+        List<Line> lines = List.of();
     }
 
     static class Preset {
@@ -107,16 +111,36 @@ final class TypedJsonTest {
     }
 
     static class Numbers {
-        Byte level;
-        Float gain;
-        Double ratio;
-        Boolean on;
-        Map<Byte, String> names;
-        float[] gains;
-        byte[] bytes;
-        Object any;
-        Wrap wrap;
-        Date day;
+        Byte level = null;
+        Float gain = null;
+        Double ratio = null;
+        Boolean on = null;
+        Map<Byte, String> names = null;
+        float[] gains = null;
+        byte[] bytes = null;
+        Object any = null;
+        Wrap wrap = null;
+        Date day = null;
+        Number amount = null;
+    }
+
+    static class Address {
+        String city;
+        Optional<String> floor;
+        Labelled label = null;
+    }
+
+    record Ship(Address to) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    static class Sparse {
+        String city;
+    }
+
+    @JsonIgnoreProperties("removed")
+    static class Open {
+        @JsonUnwrapped
+        Order order;
     }
 
     record Free(JsonNode data) {}
@@ -138,6 +162,13 @@ final class TypedJsonTest {
         Shelf   | {`items`: [{`item_name`: `a`}]}                  | items[0].all_labels | is missing
         Shelf   | {`items`: [{`all_labels`: []}]}                  | items[0].item_name  | is missing
         Labelled| {`item_name`: `a`, `all_labels`: [null]}         | all_labels          | contains null
+        Ship    | {`to`: {}}                                       | to.city             | has no default
+        Address | {`city`: `a`, `label`: {`all_labels`: []}}       | label.item_name     | is missing
+        Mixed   | {`cents`: 1}                                     | item                | has no default
+        Flat    | {`first_cents`: 5, `first_cuont`: 2}             | first_cuont         | first_count
+        Numbers | {`ratio`: `NaN`}                                 | ratio               | must be a number
+        Numbers | {`amount`: `Infinity`}                           | amount              | must be a number
+        Numbers | {`level`: ``}                                    | level               | must be an integer
         Mixed   | {`item`: `tea`}                                  | cents               | has no default
         Numbers | {`day`: `2020-02-31T00:00:00Z`}                  | day                 | must be
         Numbers | {`names`: {`1`: `a`, `01`: `b`}}                 | names               | twice
@@ -163,6 +194,10 @@ final class TypedJsonTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         Line    | {`cents`: 0}                       | {`cents`:0,`count`:1,`isGift`:false,`note`:null}
+        Ship    | {`to`: {`city`: null}}             | `city`:null
+        Sparse  | {}                                 | {}
+        Open    | {`no`: 7, `removed`: 1}            | `order-id`:7
+        Numbers | {`ratio`: `2.5`, `any`: `NaN`}     | `ratio`:2.5
         Preset  | {}                                 | {`size`:0}
         Numbers | {`names`: {`1`: `a`, `2`: `b`}}    | {`1`:`a`,`2`:`b`}
         Delegating | {}                              | {`size`:0}

@@ -1,0 +1,39 @@
+package dev.pando.service.values;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The shape of a table's values in this release, with the classes behind it. Immutable.
+ *
+ * @param fields by the names of the shape's parts that lead to them
+ */
+public record RowLayout(RowShape shape, Map<List<String>, Slot> fields) {
+    /** A field of one of this release's classes. */
+    public record Slot(RowJson.Field field, boolean isPrimitive) {}
+
+    /** Returns the present name for each other name under which rows may have a field. */
+    public Map<RowJson.Field, String> renamedIn(FieldHistory history) {
+        Map<RowJson.Field, String> renamed = new HashMap<>();
+        fields.forEach((path, slot) -> {
+            for (String other : history.at(path).names()) {
+                renamed.put(new RowJson.Field(slot.field.owner(), other), slot.field.name());
+            }
+        });
+        return renamed;
+    }
+
+    /** Returns the primitive fields that another release could store without a value. */
+    public Set<RowJson.Field> nullablePrimitivesIn(FieldHistory history) {
+        Set<RowJson.Field> found = new HashSet<>();
+        fields.forEach((path, slot) -> {
+            if (slot.isPrimitive && history.at(path).isNullable()) {
+                found.add(slot.field);
+            }
+        });
+        return found;
+    }
+}
