@@ -66,8 +66,12 @@ final class Leaf implements Node {
 
     /** Unpacks the rows from a position to the end of an array, and starts each key with the array's first bytes. */
     static List<Row> unpack(byte[] bytes, int position, int prefixBytes) {
+        return unpack(bytes, position, bytes.length, prefixBytes);
+    }
+
+    private static List<Row> unpack(byte[] bytes, int position, int end, int prefixBytes) {
         List<Row> rows = new ArrayList<>();
-        for (Cursor row = new Cursor(bytes, position); row.exists(); row.next()) {
+        for (Cursor row = new Cursor(bytes, position); row.start < end; row.next()) {
             byte[] key = Arrays.copyOf(bytes, prefixBytes + row.valueStart - row.keyStart);
             System.arraycopy(bytes, row.keyStart, key, prefixBytes, row.valueStart - row.keyStart);
             rows.add(new Row(key, row.value()));
@@ -159,8 +163,7 @@ final class Leaf implements Node {
         Row added = new Row(key, value);
         if (!hasPrefix(key)) {
             List<Row> rows = rows();
-            boolean isFirst = Arrays.compareUnsigned(key, 0, key.length, bytes, 0, prefixBytes) < 0;
-            rows.add(isFirst ? 0 : rows.size(), added);
+            rows.add(isBelowPrefix(key) ? 0 : rows.size(), added);
             return of(rows);
         }
         Cursor row = seek(key);
@@ -196,6 +199,23 @@ final class Leaf implements Node {
     /** Returns a new list of the rows, in ascending order. */
     List<Row> rows() {
         return unpack(bytes, prefixBytes, prefixBytes);
+    }
+
+    /** Like {@link #rows}, from one key, inclusive, up to another, exclusive. */
+    List<Row> rowsBetween(byte[] from, byte[] to) {
+        return unpack(bytes, positionOf(from), positionOf(to), prefixBytes);
+    }
+
+    /** Returns where the first row starts that is not below a key. */
+    private int positionOf(byte[] key) {
+        if (hasPrefix(key)) {
+            return seek(key).start;
+        }
+        return isBelowPrefix(key) ? prefixBytes : bytes.length;
+    }
+
+    private boolean isBelowPrefix(byte[] key) {
+        return Arrays.compareUnsigned(key, 0, key.length, bytes, 0, prefixBytes) < 0;
     }
 
     @Override

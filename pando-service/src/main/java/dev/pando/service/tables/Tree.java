@@ -1,7 +1,6 @@
 package dev.pando.service.tables;
 
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
@@ -100,9 +99,7 @@ public final class Tree implements Rows {
         }
 
         private void enter(Leaf leaf) {
-            List<Row> rows = leaf.rows();
-            rows.removeIf(row -> Arrays.compareUnsigned(row.key(), from) < 0);
-            rows.removeIf(row -> Arrays.compareUnsigned(row.key(), to) >= 0);
+            List<Row> rows = leaf.rowsBetween(from, to);
             if (isDescending) {
                 Collections.reverse(rows);
             }
