@@ -20,6 +20,9 @@ final class DeadlineShare {
 
     private long balanceNanos = TURN_NANOS;
 
+    /** How much of the balance each nanosecond of the current turn costs. */
+    private int price = 1;
+
     /** The time up to which the balance is settled. */
     private long settledNanos;
 
@@ -55,7 +58,9 @@ final class DeadlineShare {
         long limitNanos = Math.max(TURN_NANOS, commandNanos);
         long elapsedNanos = Math.abs(nowNanos - settledNanos); // the clock's origin is arbitrary
         balanceNanos = Math.min(limitNanos, balanceNanos + Math.min(elapsedNanos, Long.MAX_VALUE / 2));
-        if (!areCommandsWaiting && !expectsCommands(nowNanos)) {
+        boolean hasCallers = areCommandsWaiting || expectsCommands(nowNanos);
+        price = isBackground && hasCallers ? BACKGROUND_PRICE : 1;
+        if (!hasCallers) {
             balanceNanos = Math.max(balanceNanos, TURN_NANOS);
         }
         settledNanos = nowNanos;
@@ -69,7 +74,7 @@ final class DeadlineShare {
 
     /** Charges the deadlines for the time since the turn began, or since the last call. */
     void charge(long nowNanos) {
-        balanceNanos -= (nowNanos - settledNanos) * (expectsCommands(settledNanos) ? BACKGROUND_PRICE : 1);
+        balanceNanos -= (nowNanos - settledNanos) * price;
         settledNanos = nowNanos;
     }
 

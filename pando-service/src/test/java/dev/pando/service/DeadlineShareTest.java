@@ -97,6 +97,19 @@ final class DeadlineShareTest {
     }
 
     @Test
+    void backgroundWorkYieldsToWaitingCommandsHoweverLongTheLastBatchTook() {
+        DeadlineShare share = new DeadlineShare(/* isBackground= */ true);
+        share.commandStarts(0);
+        share.commandEnds(1);
+        long startNanos = 10 * DeadlineShare.TURN_NANOS;
+
+        share.beginTurn(startNanos, /* areCommandsWaiting= */ true);
+        share.charge(startNanos + DeadlineShare.TURN_NANOS / 4);
+
+        assertThat(share.mayRun()).isFalse();
+    }
+
+    @Test
     void rowsThatAreDueTogetherShareBatches() {
         assertThat(sizesOfBatchesDueNow(withRows(1))).containsExactly(1_024, 1_024, 952);
         assertThat(handled).isEqualTo(ROWS);
