@@ -2,11 +2,13 @@ package dev.pando.service;
 
 import dev.pando.CommandContext;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.service.IndexState.Pass;
+import dev.pando.service.IndexState.Step;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.StoredKey;
-import java.util.Base64;
+import dev.pando.service.tables.Tree;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -15,8 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clears and fills indexes, one chunk in each run. As a deadline that is always due, it shares the leader's time with the
- * commands, and shows its failures in the status. Used on the state machine thread.
+ * Makes the stored entries agree with the leader's release, one chunk in each run. It stores the leader's corrections,
+ * and then verifies the rows. No lookup waits for either. As a deadline that is always due, the builder shares the
+ * leader's time with the commands, and shows its failures in the status. Used on the state machine thread.
  */
 final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
     private static final int MAX_CHUNK_ROWS = 500;
@@ -26,14 +29,19 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
 
     private final Supplier<Indexes> indexes;
     private final Supplier<Attempt> attempt;
+    private final Supplier<Tree> batchChanges;
 
     /** Counts the chunks that have failed, after each of which another index has its turn. */
     private int failures;
 
-    /** @param attempt returns the running lookup or handler */
-    IndexBuilder(Supplier<Indexes> indexes, Supplier<Attempt> attempt) {
+    /**
+     * @param attempt returns the running lookup or handler
+     * @param batchChanges returns the changes of the earlier handlers in the batch
+     */
+    IndexBuilder(Supplier<Indexes> indexes, Supplier<Attempt> attempt, Supplier<Tree> batchChanges) {
         this.indexes = indexes;
         this.attempt = attempt;
+        this.batchChanges = batchChanges;
     }
 
     @Override
@@ -56,32 +64,45 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
         return true;
     }
 
-    /** Release 0.6 would write rows without marking their indexes, so none is built while it may still lead. */
     @Override
     public Due next(ReadTransaction state, byte @Nullable [] afterRow) {
-        if (attempt.get().protocolLevel() < FeatureLevel.CHECKED_EFFECTS) {
-            return new Due(attempt.get().dateMs() + LEVEL_POLL_MS, null);
+        if (isIdle()) {
+            return Due.NEVER;
         }
-        return isIdle() ? Due.NEVER : new Due(0, null);
+        boolean mayRun = toClear().isPresent() || !toBuild().isEmpty();
+        return new Due(mayRun ? 0 : attempt.get().dateMs() + LEVEL_POLL_MS, null);
+    }
+
+    /** Release 0.6 would write rows without marking their indexes, so no index changes its phase while it may lead. */
+    private Optional<String> toClear() {
+        boolean isAllowed = attempt.get().protocolLevel() >= FeatureLevel.CHECKED_EFFECTS;
+        return isAllowed ? indexes.get().toClear() : Optional.empty();
+    }
+
+    private List<OpenIndex<?, ?>> toBuild() {
+        int level = attempt.get().protocolLevel();
+        return indexes.get().all().stream()
+                .filter(index -> index.hasWork() && level >= index.requiredLevel())
+                .toList();
     }
 
     @Override
     public void handle(Transaction state, Due due, long nowMs, CommandContext context) {
         TableWriter transaction = (TableWriter) state;
-        if (context.protocolLevel() < FeatureLevel.CHECKED_EFFECTS) {
+        Optional<String> undeclared = toClear();
+        if (undeclared.isPresent()) {
+            clear(undeclared.get(), transaction);
             return;
         }
-        Optional<String> outdated = indexes.get().toClear();
-        if (outdated.isPresent()) {
-            clear(outdated.get(), transaction);
+        List<OpenIndex<?, ?>> unfinished = toBuild();
+        if (unfinished.isEmpty()) {
             return;
         }
-        List<OpenIndex<?, ?>> incomplete = indexes.get().all().stream()
-                .filter(index -> !index.isComplete())
-                .toList();
-        if (!incomplete.isEmpty()) {
-            fill(incomplete.get(failures % incomplete.size()), transaction);
-        }
+        OpenIndex<?, ?> index = unfinished.get(failures % unfinished.size());
+        failures++;
+        IndexState next = index.hasCorrections() ? correct(index, transaction) : continuePass(index, transaction);
+        transaction.writeOwn(index.stateKey(), next.encode());
+        failures--;
     }
 
     /** Leaves most of a log entry for the index's state and for the last row of the chunk. */
@@ -91,7 +112,7 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
     }
 
     private void clear(String name, TableWriter transaction) {
-        byte[] start = new KeyCodec<>(name, String.class).start();
+        byte[] start = KeyCodec.startOf(name);
         Iterator<Row> entries = transaction.scanRows(start, KeyCodec.endOf(start), /* isDescending= */ false);
         for (int count = 0; entries.hasNext() && !isChunkFull(count, transaction); count++) {
             transaction.writeOwn(entries.next().key(), Row.DELETED);
@@ -101,46 +122,86 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
         }
     }
 
-    private <K, V> void fill(OpenIndex<K, V> index, TableWriter transaction) {
-        failures++;
-        TableCodec<K, V> codec = transaction.open(index.index().table);
-        byte[] start = codec.keys().start();
-        IndexState state = index.state();
-        byte[] last = state == null || state.filledThrough().isEmpty()
-                ? null
-                : Base64.getDecoder().decode(state.filledThrough());
-        Iterator<Row> rows = transaction.scanRows(
-                last == null ? start : KeyCodec.endOf(last), KeyCodec.endOf(start), /* isDescending= */ false);
-        for (int count = 0; rows.hasNext() && !isChunkFull(count, transaction); count++) {
-            Row row = rows.next();
-            addEntry(index, codec, row, transaction);
-            last = row.key();
+    /** An entry that the batch has already written is right, and its correction may be outdated. */
+    private IndexState correct(OpenIndex<?, ?> index, TableWriter transaction) {
+        Iterator<Row> corrections = index.findings().corrections().rows().iterator();
+        int count = 0;
+        while (corrections.hasNext() && !isChunkFull(count, transaction)) {
+            Row correction = corrections.next();
+            if (batchChanges.get().get(correction.key()) == null) {
+                transaction.writeEntry(correction);
+                count++;
+            }
         }
-        IndexState next = rows.hasNext()
-                ? index.in(IndexState.Phase.FILLING, Base64.getEncoder().encodeToString(Objects.requireNonNull(last)))
-                : index.in(IndexState.Phase.COMPLETE, "");
-        transaction.writeOwn(index.stateKey(), next.encode());
-        failures--;
+        return index.state().with(Pass.startOf(index.verification()));
     }
 
-    private static <K, V> void addEntry(
-            OpenIndex<K, V> index, TableCodec<K, V> codec, Row row, TableWriter transaction) {
-        V value = codec.decode(row.key(), row.value()).value();
-        byte[] prefix;
-        try {
-            prefix = index.prefixOf(value);
-        } catch (RuntimeException e) {
-            throw new IllegalStateException(
-                    "The " + index.index() + " fails on the row "
-                            + StoredKey.decode(row.key()).value() + ": " + e,
-                    e);
+    private <K, V> IndexState continuePass(OpenIndex<K, V> index, TableWriter transaction) {
+        Pass pass = Objects.requireNonNull(index.nextPass());
+        TableCodec<K, V> codec = transaction.open(index.index().table);
+        byte[] start =
+                pass.step() == Step.PRUNE ? index.keys().start() : codec.keys().start();
+        Iterator<Row> rows =
+                transaction.scanRows(pass.resumeIn(start), KeyCodec.endOf(start), /* isDescending= */ false);
+        for (int count = 1; rows.hasNext(); count++) {
+            Row row = rows.next();
+            switch (pass.step()) {
+                case PRUNE -> prune(index.entries(), codec, row.key(), transaction);
+                case FILL -> fill(index.entries(), codec, row, transaction);
+                case VERIFY, VERIFY_UNIQUE -> verify(index, codec, row, transaction);
+            }
+            transaction.requireUsable();
+            if (isChunkFull(count, transaction)) {
+                return index.state().with(pass.after(row.key()));
+            }
         }
-        if (prefix == null) {
+        // The first two steps alternate until the member has applied their changes, and finds no difference.
+        return switch (pass.step()) {
+            case PRUNE -> index.state().with(Pass.startOf(Step.FILL));
+            case FILL -> index.state().with(Pass.startOf(Step.PRUNE));
+            case VERIFY, VERIFY_UNIQUE -> index.completed();
+        };
+    }
+
+    private static <K, V> void prune(
+            IndexEntries<K, V> entries, TableCodec<K, V> codec, byte[] entry, TableWriter transaction) {
+        if (entries.isSurplus(entry, transaction.rows(), codec)) {
+            transaction.writeOwn(entry, Row.DELETED);
+        }
+    }
+
+    private static <K, V> void fill(
+            IndexEntries<K, V> entries, TableCodec<K, V> codec, Row row, TableWriter transaction) {
+        V value = codec.decode(row.key(), row.value()).value();
+        byte[] entry = entries.entryOfStored(row.key(), value);
+        if (entry != null) {
+            transaction.writeOwn(entry, IndexEntries.VALUE);
+        }
+    }
+
+    /** In a complete index, a row that does not decode has its entry from the release that wrote it. */
+    private static <K, V> void verify(OpenIndex<K, V> index, TableCodec<K, V> codec, Row row, TableWriter transaction) {
+        V value = index.isComplete()
+                ? IndexEntries.decodeOrNull(codec, row.key(), row.value())
+                : codec.decode(row.key(), row.value()).value();
+        byte[] prefix = value == null ? null : prefixOf(index.entries(), row.key(), value);
+        if (prefix == null || !index.index().isUnique) {
             return;
         }
-        if (index.index().isUnique) {
-            index.requireUnique(transaction.rows(), prefix, row.key());
+        byte[] other = transaction.findDuplicate(index, prefix, row.key());
+        if (other != null) {
+            throw index.entries().duplicate(row.key(), other, prefix);
         }
-        transaction.writeOwn(index.entryOf(prefix, row.key()), OpenIndex.ENTRY_VALUE);
+    }
+
+    private static <V> byte @Nullable [] prefixOf(IndexEntries<?, V> entries, byte[] rowKey, V value) {
+        try {
+            return entries.prefixOf(value);
+        } catch (RuntimeException e) {
+            throw new IllegalStateException(
+                    "The " + entries.index() + " fails on the row "
+                            + StoredKey.decode(rowKey).value() + ": " + e,
+                    e);
+        }
     }
 }

@@ -1,72 +1,68 @@
 package dev.pando.service;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.service.tables.Changes;
+import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.TreeMap;
 
 /** The indexes of a store in one state. Thread-safe. */
 final class Indexes {
-    private final List<Index<?, ?>> declared;
-    private final ObjectMapper mapper;
+    static final Indexes NONE = new Indexes(List.of(), Map.of());
+
+    private final List<OpenIndex<?, ?>> open;
 
     /** By the stored names, including those of other releases. */
     private final Map<String, IndexState> stored;
 
-    private final List<OpenIndex<?, ?>> open;
+    /** The stored names of the indexes that this release lacks. */
+    private final List<String> undeclared;
+
+    /** The states that differ from the stored ones once this release leads, by the stored names. */
+    private final Map<String, IndexState> unrecorded = new TreeMap<>();
+
     private final boolean hasWork;
 
-    /** For each declared index, see {@link OpenIndex#knownLarge}. It lasts until the index is complete. */
-    private final Map<String, AtomicBoolean> knownLarge;
-
-    Indexes(List<Index<?, ?>> declared, ObjectMapper mapper) {
-        this(declared, mapper, Map.of(), new ConcurrentHashMap<>());
-    }
-
-    private Indexes(
-            List<Index<?, ?>> declared,
-            ObjectMapper mapper,
-            Map<String, IndexState> stored,
-            Map<String, AtomicBoolean> knownLarge) {
-        this.knownLarge = knownLarge;
-        this.declared = declared;
-        this.mapper = mapper;
+    Indexes(List<OpenIndex<?, ?>> open, Map<String, IndexState> stored) {
+        this.open = open;
         this.stored = stored;
-        this.open = declared.stream()
-                .<OpenIndex<?, ?>>map(index -> OpenIndex.of(
-                        index,
-                        stored.get(index.storedName),
-                        mapper,
-                        knownLarge.computeIfAbsent(index.storedName, name -> new AtomicBoolean())))
+        List<String> declared =
+                open.stream().map(index -> index.index().storedName).toList();
+        this.undeclared = stored.keySet().stream()
+                .filter(name -> !declared.contains(name))
                 .toList();
-        open.stream()
-                .filter(OpenIndex::isComplete)
-                .forEach(index -> index.knownLarge().set(false));
-        this.hasWork = stored.size() > declared.size()
-                || !open.stream().allMatch(OpenIndex::isComplete)
-                || !upkeep().isEmpty();
+        this.hasWork = !undeclared.isEmpty() || open.stream().anyMatch(OpenIndex::hasWork);
+        undeclared.forEach(name -> unrecorded.put(name, IndexState.OUTDATED));
+        open.forEach(index -> unrecorded.put(index.index().storedName, index.state()));
+        unrecorded.entrySet().removeIf(own -> own.getValue().equals(stored.get(own.getKey())));
     }
 
-    /** Returns the same declarations in the state of some rows. */
+    /** Returns the same indexes with the states that a batch has written to some rows. */
     Indexes in(Rows rows) {
-        return new Indexes(declared, mapper, IndexState.allIn(rows), knownLarge);
+        Map<String, IndexState> states = IndexState.allIn(rows);
+        return new Indexes(
+                open.stream()
+                        .<OpenIndex<?, ?>>map(index -> index.in(states.get(index.index().storedName)))
+                        .toList(),
+                states);
     }
 
-    static boolean areChangedBy(List<Row> changes) {
-        for (Row change : changes) {
-            if (IndexState.TABLE.includes(change.key())) {
-                return true;
+    /** Returns the applied rows with the entries that this release's functions give them. */
+    Rows corrected(Rows applied) {
+        Rows rows = applied;
+        for (OpenIndex<?, ?> index : open) {
+            if (index.hasCorrections()) {
+                rows = new Overlay(rows, index.findings().corrections());
             }
         }
-        return false;
+        return rows;
     }
 
-    /** Returns whether an index must be filled or cleared. */
+    /** Returns whether an index must be built or removed. */
     boolean hasWork() {
         return hasWork;
     }
@@ -97,26 +93,21 @@ final class Indexes {
 
     /** Returns the stored name of an index whose entries must be removed; empty if there is none. */
     Optional<String> toClear() {
-        return stored.entrySet().stream()
-                .filter(state -> state.getValue().phase() == IndexState.Phase.CLEARING)
-                .map(Map.Entry::getKey)
-                .findFirst();
+        return undeclared.stream().findFirst();
     }
 
     /**
-     * Returns what a leader must record before it writes. It marks each index that it would not maintain as outdated, and
-     * records its own constants in the others.
+     * Returns what a leader must record before it writes, each row within a size. It marks each index that it lacks as
+     * outdated, and records its own constants in the others.
      */
-    List<Row> upkeep() {
+    List<Row> upkeep(int maxChangeBytes) {
         List<Row> rows = new ArrayList<>();
-        stored.forEach((name, state) -> {
-            IndexState own = open.stream()
-                    .filter(index -> index.index().storedName.equals(name) && index.isMaintained())
-                    .map(index -> index.in(state.phase(), state.filledThrough()))
-                    .findAny()
-                    .orElse(IndexState.OUTDATED);
-            if (!own.equals(state)) {
-                rows.add(new Row(IndexState.TABLE.encode(name), own.encode()));
+        unrecorded.forEach((name, state) -> {
+            Row row = new Row(IndexState.TABLE.encode(name), state.encode());
+            if (Changes.encode(List.of(row)).length <= maxChangeBytes) {
+                rows.add(row);
+            } else if (!IndexState.OUTDATED.equals(stored.get(name))) {
+                rows.add(new Row(row.key(), IndexState.OUTDATED.encode()));
             }
         });
         return rows;

@@ -1,136 +1,89 @@
 package dev.pando.service;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.pando.CommandRejectedException;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.service.IndexFindings.Extent;
+import dev.pando.service.IndexState.Pass;
+import dev.pando.service.IndexState.Step;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.KeyShape;
-import dev.pando.service.tables.Row;
-import dev.pando.service.tables.Rows;
-import dev.pando.service.tables.StoredKey;
-import dev.pando.service.tables.Tree;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A declared index in one state of its store. The key of an entry is the index key, followed by the parts of its row's
- * key. Thread-safe.
+ * A declared index in one state of its store. Thread-safe.
  *
- * @param shape the form of this release's index keys
- * @param state null if the index has no entries
- * @param knownLarge set once the table was seen to have more than {@link #MAX_SEARCHED_ROWS}, to spare later calls the count
+ * @param state what a leader of this release records
+ * @param findings describe the applied rows. They also hold for a batch, which maintains the corrected entries
  */
-record OpenIndex<K, V>(
-        Index<K, V> index,
-        KeyCodec<Object> keys,
-        KeyShape shape,
-        @Nullable IndexState state,
-        AtomicBoolean knownLarge) {
-    /** A stored value is JSON. */
-    static final byte[] ENTRY_VALUE = {'1'};
-
-    /** A table of up to this many rows stands in for its index while that is incomplete. */
-    static final int MAX_SEARCHED_ROWS = 20_000;
-
-    static <K, V> OpenIndex<K, V> of(
-            Index<K, V> index, @Nullable IndexState stored, ObjectMapper mapper, AtomicBoolean knownLarge) {
+record OpenIndex<K, V>(IndexEntries<K, V> entries, IndexState state, IndexFindings findings) {
+    static <K, V> OpenIndex<K, V> of(IndexEntries<K, V> entries, @Nullable IndexState stored, IndexFindings findings) {
+        KeyShape shape = entries.shape();
         KeyShape recorded = stored == null ? null : stored.key();
-        KeyShape.Bound<Object> bound = KeyShape.bind(index.keys, mapper, recorded);
-        boolean isOther = stored != null
-                && recorded != null
-                && (bound.shape().conflictWith(recorded) != null
-                        || bound.shape().renamesConstantOf(recorded)
-                        || stored.isUnique() != index.isUnique);
-        return new OpenIndex<>(index, bound.codec(), bound.shape(), isOther ? IndexState.OUTDATED : stored, knownLarge);
+        IndexState state = stored != null && recorded != null && IndexEntries.continues(shape, recorded)
+                ? stored.takenOverBy(shape, entries.index().isUnique)
+                : IndexState.unbuilt(shape);
+        return new OpenIndex<>(entries, state, findings);
     }
 
-    boolean isComplete() {
-        return state != null && state.phase() == IndexState.Phase.COMPLETE;
+    OpenIndex<K, V> in(@Nullable IndexState stored) {
+        return of(entries, stored, findings);
     }
 
-    boolean isMaintained() {
-        return state != null && state.phase() != IndexState.Phase.CLEARING;
+    Index<K, V> index() {
+        return entries.index();
     }
 
-    boolean isOfLargeTable() {
-        return knownLarge.get();
+    KeyCodec<Object> keys() {
+        return entries.keys();
     }
 
     byte[] stateKey() {
-        return IndexState.TABLE.encode(index.storedName);
+        return IndexState.TABLE.encode(index().storedName);
     }
 
-    IndexState in(IndexState.Phase phase, String filledThrough) {
-        return new IndexState(phase, filledThrough, index.isUnique, shape);
+    boolean isComplete() {
+        return state.phase() == IndexState.Phase.COMPLETE;
     }
 
-    /** Returns the start of a value's entry; null if the index leaves it out. */
-    byte @Nullable [] prefixOf(V value) {
-        Object key = index.function.apply(value);
-        return key == null ? null : keys.encode(key);
+    boolean hasCorrections() {
+        return !findings.corrections().isEmpty();
     }
 
-    byte[] entryOf(byte[] prefix, byte[] rowKey) {
-        return joined(prefix, rowKey, index.table.keys().start().length);
+    boolean hasWork() {
+        return hasCorrections() || nextPass() != null;
     }
 
-    byte[] rowKeyOf(byte[] entry) {
-        return joined(index.table.keys().start(), entry, keys.lengthOfKeyIn(entry));
-    }
-
-    private static byte[] joined(byte[] start, byte[] rest, int offset) {
-        byte[] both = Arrays.copyOf(start, start.length + rest.length - offset);
-        System.arraycopy(rest, offset, both, start.length, rest.length - offset);
-        return both;
-    }
-
-    /**
-     * Computes all entries from the table's rows. Returns null if it has too many.
-     *
-     * @param skipsFaulty whether to leave out a row that cannot be decoded or indexed, instead of failing
-     */
-    @Nullable Tree compute(Rows rows, TableCodec<K, V> codec, Runnable limits, boolean skipsFaulty) {
-        byte[] start = codec.keys().start();
-        List<Row> all = new ArrayList<>();
-        for (Iterator<Row> found = rows.scan(start, KeyCodec.endOf(start), /* isDescending= */ false);
-                found.hasNext(); ) {
-            if (all.size() == MAX_SEARCHED_ROWS) {
-                knownLarge.set(true);
-                return null;
-            }
-            all.add(new Row(found.next().key(), ENTRY_VALUE));
-        }
-        Tree entries = Tree.EMPTY;
-        for (Row row : all) {
-            limits.run();
-            byte[] stored = Objects.requireNonNull(rows.get(row.key()));
-            try {
-                byte[] prefix = prefixOf(codec.decode(row.key(), stored).value());
-                entries = prefix == null ? entries : entries.put(entryOf(prefix, row.key()), ENTRY_VALUE);
-            } catch (RuntimeException e) {
-                if (!skipsFaulty) {
-                    throw e;
+    /** Returns the pass that a leader begins or continues once it has stored the corrections; null if none is due. */
+    @Nullable Pass nextPass() {
+        Pass begun = state.pass();
+        Step step = begun == null ? null : begun.step();
+        return switch (findings.extent()) {
+            case UNCHECKED -> null;
+            case TOO_MANY -> step == Step.PRUNE || step == Step.FILL ? begun : Pass.startOf(Step.PRUNE);
+            case LISTED -> {
+                if (step == null && isComplete() && !becomesUnique()) {
+                    yield null;
                 }
+                yield step == verification() ? begun : Pass.startOf(verification());
             }
-        }
-        return entries;
+        };
     }
 
-    /** @throws CommandRejectedException if another row than this one has an entry with a prefix */
-    void requireUnique(Rows entries, byte[] prefix, byte[] rowKey) {
-        Iterator<Row> found = entries.scan(prefix, KeyCodec.endOf(prefix), /* isDescending= */ false);
-        while (found.hasNext()) {
-            byte[] other = rowKeyOf(found.next().key());
-            if (!Arrays.equals(other, rowKey)) {
-                throw new CommandRejectedException(
-                        "The rows " + StoredKey.decode(other).value() + " and "
-                                + StoredKey.decode(rowKey).value() + " cannot both have "
-                                + StoredKey.decode(prefix).value() + " in the unique " + index + ".");
-            }
-        }
+    Step verification() {
+        return index().isUnique ? Step.VERIFY_UNIQUE : Step.VERIFY;
+    }
+
+    private boolean becomesUnique() {
+        return index().isUnique && !state.isUnique();
+    }
+
+    /** Returns the protocol level that the next work needs. */
+    int requiredLevel() {
+        boolean isTightened =
+                findings.extent() == Extent.LISTED && !hasCorrections() && isComplete() && becomesUnique();
+        return isTightened ? FeatureLevel.TIGHTENED_INDEXES : FeatureLevel.CHECKED_EFFECTS;
+    }
+
+    IndexState completed() {
+        return new IndexState(IndexState.Phase.COMPLETE, "", index().isUnique, entries.shape(), null);
     }
 }

@@ -61,9 +61,10 @@ public final class Table<K, V> {
     /**
      * Declares an index, by which a scan finds rows in the order of another key.
      *
-     * @param name follows the rules for a table's name. When you change the function, choose a new name
+     * @param name follows the rules for a table's name
      * @param keyType any type that a table's key can have
-     * @param key returns a value's index key, or null to leave its row out. It must depend only on that value
+     * @param key returns a value's index key, or null to leave its row out. It must depend only on that value.
+     *     Every member calls it for each row when it starts, and for each row that is written
      * @throws IllegalArgumentException if the name or the type is not allowed
      * @since 0.7
      */

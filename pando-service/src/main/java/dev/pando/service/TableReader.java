@@ -1,17 +1,14 @@
 package dev.pando.service;
 
-import dev.pando.CommandRejectedException;
 import dev.pando.internal.limit.CallMemory;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
-import dev.pando.service.tables.Tree;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The transaction of a query or of a deadline's lookup. It has no method that writes, so no cast can make it write. */
 class TableReader implements ReadTransaction {
@@ -115,25 +112,26 @@ class TableReader implements ReadTransaction {
         return catalog.indexes;
     }
 
-    /** Scans a range of an index's entries. It never reads those of an incomplete index. */
-    final <K, V> Iterator<Row> scanEntries(
-            Index<K, V> index, byte[] lowest, byte[] end, boolean isDescending, boolean skipsFaulty) {
-        OpenIndex<K, V> current = indexes().find(index);
-        if (current.isComplete()) {
-            return scanRows(lowest, end, isDescending);
+    /** Scans a range of the entries that this release's function gives the {@link #rows}. */
+    final Iterator<Row> scanEntries(
+            OpenIndex<?, ?> index, byte[] lowest, byte[] end, boolean isDescending, boolean skipsUndecodable) {
+        if (index.findings().extent() != IndexFindings.Extent.LISTED) {
+            return new EntrySearch<>(this, index.entries(), lowest, end, isDescending, skipsUndecodable);
         }
-        Tree computed = computedEntries(current, open(index.table), skipsFaulty);
-        if (computed == null) {
-            throw new CommandRejectedException(
-                    "The " + index + " is not complete yet. Retry once the leader has the release"
-                            + " that declares it, and has filled it. The status shows if that fails.");
+        if (!index.isComplete() && !skipsUndecodable) {
+            requireDecodable(index);
         }
-        return computed.scan(lowest, end, isDescending);
+        return scanRows(lowest, end, isDescending);
     }
 
-    /** See {@link OpenIndex#compute}. */
-    final <K, V> @Nullable Tree computedEntries(OpenIndex<K, V> index, TableCodec<K, V> codec, boolean skipsFaulty) {
-        return index.isOfLargeTable() ? null : index.compute(rows(), codec, limits, skipsFaulty);
+    /** An incomplete index may lack the entry of a row that does not decode, so any scan could miss that row. */
+    private void requireDecodable(OpenIndex<?, ?> index) {
+        for (Row undecodable : index.findings().undecodable().rows()) {
+            byte[] stored = rows().get(undecodable.key()); // the batch may have removed or replaced it
+            if (stored != null) {
+                var _ = decode(open(index.index().table), undecodable.key(), stored);
+            }
+        }
     }
 
     @Override

@@ -282,7 +282,7 @@ final class TableScan<K, V> implements Scan<K, V> {
         return index == null
                 ? transaction.scanRows(range.lowest, range.end, isDescending)
                 : transaction.scanEntries(
-                        index.index(), range.lowest, range.end, isDescending, /* skipsFaulty= */ filter != null);
+                        index, range.lowest, range.end, isDescending, /* skipsUndecodable= */ filter != null);
     }
 
     /** @param decoder receives a row's place in the scan's order, and the row */
@@ -328,12 +328,12 @@ final class TableScan<K, V> implements Scan<K, V> {
     }
 
     private static Row rowOf(OpenIndex<?, ?> index, Row entry, Rows rows) {
-        byte[] key = index.rowKeyOf(entry.key());
+        byte[] key = index.entries().rowKeyOf(entry.key());
         byte[] value = rows.get(key);
         if (value == null) {
             throw new IllegalStateException("The " + index.index() + " has an entry for the removed row "
                     + StoredKey.decode(key).value()
-                    + ". Its function has changed, or depends on more than the value. Give the index a new name.");
+                    + ". Its function depends on more than the value. Deploy a release whose function does not.");
         }
         return new Row(key, value);
     }

@@ -16,6 +16,7 @@ import dev.pando.service.tables.EmptyRanges;
 import dev.pando.service.tables.Overlay;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.RowStore;
+import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.Tree;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,15 +35,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableStore implements EffectStore<Transaction, ReadTransaction>, Browsable {
     private final TableShapes shapes;
+    private final AppliedIndexes appliedIndexes;
+    private final OwnChanges ownChanges = new OwnChanges();
     private final RowStore applied;
 
     /** The indexes in the applied state. */
-    private Indexes indexes;
-
-    private boolean hasIndexChanged = true;
+    private Indexes indexes = Indexes.NONE;
 
     /** The indexes after the changes of this batch. */
-    private Indexes evaluatedIndexes;
+    private Indexes evaluatedIndexes = Indexes.NONE;
 
     /** The running handler or lookup; null before the first. */
     private @Nullable Attempt current;
@@ -56,9 +57,8 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     /** The rows of deadlines that those changes have removed. */
     private EmptyRanges handledDeadlines = new EmptyRanges();
 
-    TableStore(TableShapes shapes, Indexes declared, RowStore applied) {
-        this.indexes = declared;
-        this.evaluatedIndexes = declared;
+    TableStore(TableShapes shapes, AppliedIndexes appliedIndexes, RowStore applied) {
+        this.appliedIndexes = appliedIndexes;
         this.shapes = shapes;
         this.applied = applied;
         updateCatalog();
@@ -71,15 +71,12 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
                 return true;
             }));
         }
-        if (hasIndexChanged) {
-            hasIndexChanged = false;
-            indexes = Unchecked.call(() -> applied.inspect(indexes::in));
-            evaluatedIndexes = indexes;
-        }
+        indexes = appliedIndexes.update(applied, shapes.codecs());
+        evaluatedIndexes = indexes;
     }
 
     IndexBuilder indexBuilder() {
-        return new IndexBuilder(() -> evaluatedIndexes, () -> Objects.requireNonNull(current));
+        return new IndexBuilder(() -> evaluatedIndexes, () -> Objects.requireNonNull(current), () -> evaluated);
     }
 
     private TableReader.Catalog catalog(Indexes some) {
@@ -94,9 +91,8 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     @Override
     public List<byte[]> upkeep(int maxChangeBytes, int protocolLevel) {
         List<byte[]> effects = new ArrayList<>();
-        for (Row row : indexes.hasWork() ? indexes.upkeep() : List.<Row>of()) {
-            boolean fits = Changes.encode(List.of(row)).length <= maxChangeBytes;
-            List<Row> change = List.of(fits ? row : new Row(row.key(), IndexState.OUTDATED.encode()));
+        for (Row row : indexes.upkeep(maxChangeBytes)) {
+            List<Row> change = List.of(row);
             effects.add(Changes.encode(change));
             addEvaluated(change);
         }
@@ -109,6 +105,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
                 effects.add(encoded);
             }
         }
+        effects.forEach(ownChanges::onEvaluated);
         return effects;
     }
 
@@ -125,7 +122,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     public byte[] evaluate(Attempt attempt, Update<Transaction> handler) throws Exception {
         current = attempt;
         TableWriter finished = applied.inspect(rows -> {
-            TableWriter transaction = new TableWriter(catalog(evaluatedIndexes), new Overlay(rows, evaluated), attempt);
+            TableWriter transaction = new TableWriter(catalog(evaluatedIndexes), asEvaluated(rows), attempt);
             return run(transaction, same -> {
                 handler.run(transaction);
                 return transaction;
@@ -140,6 +137,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
         addEvaluated(changes);
         evaluatedIndexes = finished.indexes();
         growthBytes += finished.growthBytes();
+        ownChanges.onEvaluated(encoded);
         return encoded;
     }
 
@@ -147,9 +145,13 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     public <T> T inspect(Attempt attempt, Lookup<ReadTransaction, T> lookup) throws Exception {
         current = attempt;
         Runnable limits = () -> attempt.checkLimits(0);
-        return applied.inspect(rows -> run(
-                new DueReader(catalog(evaluatedIndexes), new Overlay(rows, evaluated), limits, handledDeadlines),
-                lookup));
+        return applied.inspect(rows ->
+                run(new DueReader(catalog(evaluatedIndexes), asEvaluated(rows), limits, handledDeadlines), lookup));
+    }
+
+    /** Returns the applied rows as the next handler of this batch sees them. */
+    private Overlay asEvaluated(Rows rows) {
+        return new Overlay(indexes.corrected(rows), evaluated);
     }
 
     private static <T> T run(TableReader transaction, Lookup<ReadTransaction, T> code) throws Exception {
@@ -162,15 +164,17 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
         evaluatedIndexes = indexes;
         growthBytes = 0;
         handledDeadlines = new EmptyRanges();
+        ownChanges.onBatchEnded();
         applied.requireIntact();
     }
 
     @Override
     public void apply(byte[] changes, long dateMs) {
         List<Row> rows = Changes.decode(changes);
+        boolean isOwn = ownChanges.take(changes);
+        appliedIndexes.beforeWrite(applied, rows, isOwn);
         applied.write(rows);
         shapes.onApplied(rows);
-        hasIndexChanged |= Indexes.areChangedBy(rows);
     }
 
     @Override
@@ -192,7 +196,8 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
     @Override
     public <T> ConcurrentQueryable.Read<T> beginRead(Lookup<ReadTransaction, T> query) {
         TableReader.Catalog pinned = catalog(indexes);
-        return applied.beginRead(rows -> run(new TableReader(pinned, rows, limitsOfQuery()), query));
+        return applied.beginRead(
+                rows -> run(new TableReader(pinned, pinned.indexes().corrected(rows), limitsOfQuery()), query));
     }
 
     @Override
@@ -257,6 +262,7 @@ final class TableStore implements EffectStore<Transaction, ReadTransaction>, Bro
 
     @Override
     public void close() {
+        appliedIndexes.close();
         applied.close();
     }
 }

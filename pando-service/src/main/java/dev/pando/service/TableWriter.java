@@ -8,18 +8,13 @@ import dev.pando.service.tables.Row;
 import dev.pando.service.tables.Rows;
 import dev.pando.service.tables.Tree;
 import dev.pando.service.values.RowJson;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +27,6 @@ final class TableWriter extends TableReader implements Transaction {
 
     /** The last change of each key. */
     private Tree changes = Tree.EMPTY;
-
-    /** The entries that stand in for incomplete unique indexes, by name. They follow this transaction's writes. */
-    private final Map<String, Tree> computedEntries = new HashMap<>();
 
     /** Null unless this transaction has changed the state of an index. */
     private @Nullable Indexes changedIndexes;
@@ -101,22 +93,13 @@ final class TableWriter extends TableReader implements Transaction {
         byte[] encoded =
                 stored == null || isFullyKnown(codec, stored) ? written : codec.overwrite(key, stored, written);
         if (!Arrays.equals(encoded, stored)) {
-            change(codec, key, stored, encoded, value, null);
+            change(codec, key, stored, encoded, value);
         }
     }
 
-    /**
-     * Changes a row together with its entries. If an index function throws or a key is taken, nothing changes.
-     *
-     * @param postponed collects the keys of rows with unknown entries, by index; null to search for those entries now
-     */
+    /** Changes a row together with its entries. If an index function throws or a key is taken, nothing changes. */
     private <K, V> void change(
-            TableCodec<K, V> codec,
-            byte[] key,
-            byte @Nullable [] stored,
-            byte[] encoded,
-            @Nullable V value,
-            @Nullable Map<String, Set<ByteBuffer>> postponed) {
+            TableCodec<K, V> codec, byte[] key, byte @Nullable [] stored, byte[] encoded, @Nullable V value) {
         List<OpenIndex<K, V>> ofTable = indexes().of(codec.table());
         if (ofTable.isEmpty()) {
             change(key, stored, encoded);
@@ -124,50 +107,27 @@ final class TableWriter extends TableReader implements Transaction {
         }
 
         EntryChanges<K, V> ofRow = new EntryChanges<>(this, codec, key, stored);
-        List<EntryChanges.Change> entries =
-                ofRow.to(value == null ? null : codec.values().asStored(value, encoded), ofTable);
-        for (OpenIndex<K, V> index : ofRow.withUnknownEntries()) {
-            if (postponed == null) {
-                removeEntries(index, Set.of(ByteBuffer.wrap(key)));
-            } else {
-                postponed
-                        .computeIfAbsent(index.index().storedName, first -> new HashSet<>())
-                        .add(ByteBuffer.wrap(key));
-            }
-        }
+        List<Row> entries = ofRow.to(value == null ? null : codec.values().asStored(value, encoded), ofTable);
         change(key, stored, encoded);
         entries.forEach(this::writeEntry);
     }
 
-    private void writeEntry(EntryChanges.Change change) {
-        Row entry = change.entry();
-        if (change.index().isMaintained()) {
-            writeOwn(entry.key(), entry.value());
-        }
-        computedEntries.computeIfPresent(
-                change.index().index().storedName, (name, tree) -> tree.put(entry.key(), entry.value()));
-    }
-
-    /** Searches a whole index for the entries of some rows, and removes them. */
-    private void removeEntries(OpenIndex<?, ?> index, Set<ByteBuffer> rowKeys) {
-        if (rowKeys.isEmpty() || !index.isMaintained()) {
-            return;
-        }
-        byte[] start = index.keys().start();
-        for (Iterator<Row> entries = scanRows(start, KeyCodec.endOf(start), /* isDescending= */ false);
-                entries.hasNext(); ) {
-            byte[] entry = entries.next().key();
-            if (rowKeys.contains(ByteBuffer.wrap(index.rowKeyOf(entry)))) {
-                writeOwn(entry, Row.DELETED);
+    /** Returns the key of another row than this one whose entry has a prefix; null if there is none. */
+    byte @Nullable [] findDuplicate(OpenIndex<?, ?> index, byte[] prefix, byte[] rowKey) {
+        Iterator<Row> found = scanEntries(
+                index, prefix, KeyCodec.endOf(prefix), /* isDescending= */ false, /* skipsUndecodable= */ true);
+        while (found.hasNext()) {
+            byte[] other = index.entries().rowKeyOf(found.next().key());
+            if (!Arrays.equals(other, rowKey)) {
+                return other;
             }
         }
+        return null;
     }
 
-    /** Returns the entries of an incomplete index, without the rows that it cannot index; null if the table is large. */
-    <K, V> @Nullable Rows entriesForUniqueness(OpenIndex<K, V> index, TableCodec<K, V> codec) {
-        Tree entries = computedEntries.computeIfAbsent(
-                index.index().storedName, name -> computedEntries(index, codec, /* skipsFaulty= */ true));
-        return entries == null ? null : new Overlay(Tree.EMPTY, entries);
+    /** Adds an entry, or deletes one. Unlike {@link #writeOwn}, this also stores a correction, which the rows show. */
+    void writeEntry(Row entry) {
+        change(entry.key(), entry.isDeletion() ? IndexEntries.VALUE : null, entry.value());
     }
 
     /** Writes or deletes a row that belongs to no table of the application's. */
@@ -253,7 +213,7 @@ final class TableWriter extends TableReader implements Transaction {
         if (stored == null) {
             return false;
         }
-        change(codec, encodedKey, stored, Row.DELETED, null, null);
+        change(codec, encodedKey, stored, Row.DELETED, null);
         return true;
     }
 
@@ -262,15 +222,11 @@ final class TableWriter extends TableReader implements Transaction {
         if (!(scan instanceof TableScan<?, ?> own && own.isOf(this))) {
             throw new IllegalArgumentException("The scan does not come from this transaction.");
         }
-        Map<String, Set<ByteBuffer>> unknown = new HashMap<>();
         long count = 0;
         for (Iterator<Row> rows = own.encodedRows(); rows.hasNext(); count++) {
             Row row = rows.next();
-            change(own.codec(), row.key(), row.value(), Row.DELETED, null, unknown);
+            change(own.codec(), row.key(), row.value(), Row.DELETED, null);
         }
-        indexes()
-                .of(own.codec().table())
-                .forEach(index -> removeEntries(index, unknown.getOrDefault(index.index().storedName, Set.of())));
         return count;
     }
 

@@ -82,8 +82,8 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
     }
 
     /**
-     * Adds indexes of these tables. The leader fills a new index beside the commands, and removes one that its release
-     * lacks.
+     * Adds indexes of these tables. A release may add, change or remove an index, and can use it as soon as its member
+     * is ready.
      *
      * @throws IllegalArgumentException if an index's table is not among these, or has two indexes of one name
      * @since 0.7
@@ -166,9 +166,15 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
 
         @Override
         public EffectStore<Transaction, ReadTransaction> open(MachineContext context) {
+            return open(context, HeapBudget.INDEX_FINDINGS);
+        }
+
+        TableStore open(MachineContext context, HeapBudget findingsBudget) {
             RowStore rows = openRows(context);
             context.closeIfFactoryFails(rows);
-            return new TableStore(new TableShapes(codecs.values(), mapper), new Indexes(indexes, mapper), rows);
+            AppliedIndexes checked = new AppliedIndexes(indexes, mapper, findingsBudget);
+            context.closeIfFactoryFails(checked::close);
+            return new TableStore(new TableShapes(codecs.values(), mapper), checked, rows);
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.pando.service;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.service.effects.Effect;
+import dev.pando.service.effects.EffectChain;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ final class DrivenService {
     final TestLeader leader;
 
     private final Service service;
+    private final OpenTables tables;
     private final TransactionalMachine<?, ?> machine;
 
     /** When the next batch is due, in replicated time. */
@@ -21,6 +24,7 @@ final class DrivenService {
     DrivenService(Handlers<Transaction, ReadTransaction> handlers, OpenTables tables, TestLeader leader) {
         this.leader = leader;
         this.service = handlers.service();
+        this.tables = tables;
         this.machine = new TransactionalMachine<>(handlers, tables.store, 0, Long.MAX_VALUE);
     }
 
@@ -36,7 +40,18 @@ final class DrivenService {
             }
         }
         machine.endBatch();
+        tables.peers().forEach(this::replicateTo);
         return failures;
+    }
+
+    private void replicateTo(OpenTables peer) {
+        for (byte[] encoded : leader.effects) {
+            Effect effect = EffectChain.decode(ByteBuffer.wrap(encoded));
+            if (effect.changes().length > 0) {
+                peer.store.apply(effect.changes(), effect.dateMs());
+            }
+        }
+        peer.store.endBatch();
     }
 
     /** Evaluates a batch that is never appended. */

@@ -8,17 +8,16 @@ import dev.pando.StateMachine;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.tables.KeyCodec;
 import dev.pando.testsupport.Sweep;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Date;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -202,9 +201,18 @@ final class IndexesTest {
         assertThat(storedEntries("by-code")).isEqualTo(2);
     }
 
+    /** Counts on a member that lacks the index, because the others see it with their corrections. */
     private long storedEntries(String index) throws Exception {
-        byte[] start = new KeyCodec<>("bookings@" + index, String.class).start();
-        return tables.read(tx -> {
+        Path checkpoint = Files.createTempDirectory(dir, "store");
+        tables.store.checkpoint(checkpoint).call();
+        try (OpenTables bystander = new OpenTables(dir, Tables.onHeap(BOOKINGS))) {
+            bystander.restartFrom(checkpoint, Tables.onHeap(BOOKINGS));
+            return countRows(bystander, KeyCodec.startOf("bookings@" + index));
+        }
+    }
+
+    private static long countRows(OpenTables member, byte[] start) throws Exception {
+        return member.read(tx -> {
             AtomicLong count = new AtomicLong();
             ((TableReader) tx)
                     .scanRows(start, KeyCodec.endOf(start), false)
@@ -214,19 +222,19 @@ final class IndexesTest {
     }
 
     @Test
-    @Tag("extended")
-    void largeTablesIndexIsNotReadUntilItIsCompleteAndIsRemovedWithItsDeclaration() throws Exception {
-        int rows = OpenIndex.MAX_SEARCHED_ROWS + 1;
+    void indexIsStoredOnlyFromLevel6AndIsRemovedWithItsDeclaration() throws Exception {
         start(true, List.of());
-        tables.run(tx -> IntStream.range(0, rows)
+        tables.run(tx -> IntStream.range(0, 100)
                 .forEach(id -> tx.put(BOOKINGS, (long) id, new Booking("g" + id, 1, Optional.empty()))));
         start(true, List.of(BY_GUEST));
         leader.protocolLevel = 5;
         hotel.pass(Duration.ofSeconds(5));
-        assertThatThrownBy(() -> keys(tx -> tx.scan(BY_GUEST))).hasMessageContaining("is not complete yet");
+        assertThat(keys(tx -> tx.scan(BY_GUEST).prefix("g7"))).containsExactly(7L);
+        assertThat(storedEntries("by-guest")).isZero();
 
         leader.protocolLevel = 6;
         hotel.pass(Duration.ofMinutes(1));
+        assertThat(storedEntries("by-guest")).isEqualTo(100);
         assertThat(keys(tx -> tx.scan(BY_GUEST).prefix("g7"))).containsExactly(7L);
         assertThat(hotel.dueMs).isEqualTo(StateMachine.NO_DEADLINE);
 
@@ -282,22 +290,21 @@ final class IndexesTest {
     }
 
     @Test
-    void removingARowThatCannotBeIndexedKeepsTheIndexComplete() throws Exception {
-        Set<String> faulty = new HashSet<>();
-        Index<Long, Booking> index =
-                BOOKINGS.index("fragile", String.class, b -> faulty.contains(b.guest) ? b.code.orElseThrow() : b.guest);
-        start(true, List.of(index));
-        hotel.batch(put(1, "a", 1, null), put(2, "b", 1, null), put(3, "c", 1, null));
+    void rowsOnWhichAChangedFunctionThrowsCanBeRemovedAndLeaveNoEntry() throws Exception {
+        start(true, List.of(BOOKINGS.index("fragile", String.class, Booking::guest)));
+        hotel.batch(put(1, "a", 1, null), put(2, "b", 1, null), put(3, "c", 1, "x"));
         hotel.pass(Duration.ofMinutes(1));
-        faulty.addAll(List.of("a", "b"));
+        Index<Long, Booking> index = BOOKINGS.index("fragile", String.class, b -> b.code.orElseThrow());
+        start(true, List.of(index));
 
         tables.run(tx -> {
             tx.remove(BOOKINGS, 1L);
             tx.removeAll(tx.scan(BOOKINGS).through(2L));
         });
 
-        assertThat(storedEntries("fragile")).isOne();
         assertThat(keys(tx -> tx.scan(index))).containsExactly(3L);
+        hotel.pass(Duration.ofMinutes(1));
+        assertThat(storedEntries("fragile")).isOne();
     }
 
     record Visit(

@@ -5,7 +5,7 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineContext;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
-import dev.pando.service.store.StoreProvider;
+import dev.pando.service.tables.HeapBudget;
 import dev.pando.service.values.JsonType;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +22,9 @@ import java.util.random.RandomGenerator;
 final class OpenTables implements AutoCloseable, Attempt {
     EffectStore<Transaction, ReadTransaction> store;
     long maxChangeBytes = Long.MAX_VALUE;
+
+    /** For the next restart, and for the members that this one adds. */
+    HeapBudget findingsBudget = HeapBudget.INDEX_FINDINGS;
 
     private final Path root;
     private List<OpenTables> members = new ArrayList<>(List.of(this));
@@ -45,11 +48,10 @@ final class OpenTables implements AutoCloseable, Attempt {
         open(tables, Files.createTempDirectory(root, "store"), false);
     }
 
-    @SuppressWarnings("unchecked")
     private void open(Tables tables, Path directory, boolean isRestored) {
-        var provider = (StoreProvider<Transaction, ReadTransaction>) tables.provider();
+        var provider = (Tables.Provider) ((Tables.Provider) tables.provider()).withMapper(JsonType.newMapper());
         Context context = new Context(directory, new AtomicBoolean(isRestored));
-        store = provider.withMapper(JsonType.newMapper()).open(context);
+        store = provider.open(context, findingsBudget);
         context.isRestored.set(false);
     }
 
@@ -77,11 +79,17 @@ final class OpenTables implements AutoCloseable, Attempt {
         batch.clear();
     }
 
+    /** Returns the other members of this one's cluster. */
+    List<OpenTables> peers() {
+        return members.stream().filter(member -> member != this).toList();
+    }
+
     /** Starts another member of the same cluster, from this one's checkpoint. */
     OpenTables addMember(Tables tables) throws Exception {
         OpenTables added = new OpenTables(root, tables);
         Path checkpoint = Files.createTempDirectory(root, "store");
         store.checkpoint(checkpoint).call();
+        added.findingsBudget = findingsBudget;
         added.restartFrom(checkpoint, tables);
         added.members = members;
         members.add(added);

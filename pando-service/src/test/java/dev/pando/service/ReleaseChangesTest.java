@@ -209,12 +209,12 @@ final class ReleaseChangesTest {
             "Remove a table", List.of(List.of(WITH_OTHER_TABLE, ITEM)));
 
     /** These rows change no stored form. {@link TransactionalClusterTest} has the commands that only one release knows,
-     * and {@link IndexesTest} the indexes. */
+     * and {@link IndexRolloutsTest} the indexes. */
     private static final Set<String> OF_REQUESTS = Set.of(
             "Change a scheduled command or an outbox's message",
             "Add a command or a query",
             "Add a field to a command",
-            "Add or remove an index");
+            "Add or remove an index, change its function, or make it unique");
 
     static Stream<String> rowsOfTheGuide() throws IOException {
         return Files.readAllLines(Path.of("..", "docs", "guide", "tables.md")).stream()

@@ -42,8 +42,7 @@ final class ScanMemoryTest {
 
     private TableReader begin() {
         var codecs = TableCodec.byName(List.of(TEXTS, CODES), JsonType.newMapper());
-        return new TableReader(
-                new TableReader.Catalog(codecs, new Indexes(List.of(), JsonType.newMapper()), memory), ROWS, () -> {});
+        return new TableReader(new TableReader.Catalog(codecs, Indexes.NONE, memory), ROWS, () -> {});
     }
 
     @Test

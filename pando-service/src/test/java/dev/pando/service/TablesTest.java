@@ -126,8 +126,7 @@ final class TablesTest {
         }
         CountingRows rows = new CountingRows(stored, new AtomicInteger());
         var codecs = TableCodec.byName(List.of(JOBS), JsonType.newMapper());
-        Transaction tx = new TableWriter(
-                new TableReader.Catalog(codecs, new Indexes(List.of(), JsonType.newMapper())), rows, tables);
+        Transaction tx = new TableWriter(new TableReader.Catalog(codecs, Indexes.NONE), rows, tables);
         Scan<Integer, Job> scan = isDescending ? tx.scan(JOBS).descending() : tx.scan(JOBS);
 
         for (int i = 0; i < rowCount; i++) {

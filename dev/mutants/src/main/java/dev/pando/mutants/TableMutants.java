@@ -76,7 +76,15 @@ final class TableMutants {
             Mutant.of(
                     "index-is-read-while-incomplete",
                     "A scan misses the rows that the build has not reached.",
-                    SERVICE.edit("TableReader", "if (current.isComplete()) {", "if (true) {")),
+                    SERVICE.edit("Indexes", "if (index.hasCorrections()) {", "if (false) {")),
+            Mutant.of(
+                    "index-keeps-the-entries-of-another-function",
+                    "After a change of the function, a scan returns rows under their old keys too.",
+                    SERVICE.edit("IndexChecker", "index.addUnexpected(entry);", "")),
+            Mutant.of(
+                    "index-trusts-the-leaders-function",
+                    "A member reads the entries that a leader with another function has written.",
+                    SERVICE.edit("TableStore", "appliedIndexes.beforeWrite(applied, rows, isOwn);", "")),
             Mutant.of(
                     "ordered-outbox-is-overtaken",
                     "A message of a strictly ordered outbox overtakes one that has failed.",

@@ -109,6 +109,9 @@ public final class FeatureLevel {
     /** A write to SQLite may have a date of its own, and its checksum does not depend on a table's former names. */
     public static final int DATED_WRITES = 7;
 
+    /** A complete index may be recorded as unique. Release 0.7 stops reading it then, unless it declares it so too. */
+    public static final int TIGHTENED_INDEXES = 7;
+
     /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.

@@ -11,6 +11,9 @@ public final class HeapBudget {
     /** For the request keys of all services with tables on the heap. */
     public static final HeapBudget REQUEST_KEYS = shareOfHeap();
 
+    /** For the corrections of all indexes in the process, which exist while a release changes an index. */
+    public static final HeapBudget INDEX_FINDINGS = of(Runtime.getRuntime().maxMemory() / 8);
+
     final long maxBytes;
     final boolean isDefault;
 
@@ -29,13 +32,13 @@ public final class HeapBudget {
         return new HeapBudget(maxBytes, /* isDefault= */ false);
     }
 
-    void add(long bytes) {
+    public void add(long bytes) {
         usedBytes.addAndGet(bytes);
         CallMemory.PROCESS.addState(bytes);
     }
 
     /** Returns a negative size while the limit is exceeded, as it can be after a change of the heap or the leader. */
-    long freeBytes() {
+    public long freeBytes() {
         return maxBytes - usedBytes.get();
     }
 }

@@ -181,6 +181,18 @@ public record KeyShape(List<Part> parts) {
         });
     }
 
+    /** Returns whether another binding of the same class stores each of its constants as the same text. */
+    public boolean hasSameTexts(KeyShape other) {
+        return IntStream.range(0, parts.size())
+                .allMatch(i -> textsInUse(parts.get(i)).equals(textsInUse(other.parts.get(i))));
+    }
+
+    private static Map<String, String> textsInUse(Part part) {
+        Map<String, String> texts = new HashMap<>(part.texts);
+        texts.values().retainAll(part.constants);
+        return texts;
+    }
+
     /** Returns whether some key of a recorded shape with the same encodings might not decode with this one. */
     public boolean isNarrowerThan(KeyShape recorded) {
         return IntStream.range(0, parts.size()).anyMatch(i -> {
