@@ -1,13 +1,11 @@
 package dev.pando.sqlite.simulation;
 
 import dev.pando.service.Agenda;
-import dev.pando.service.Index;
 import dev.pando.service.ReadTransaction;
 import dev.pando.service.Table;
 import dev.pando.service.Tables;
 import dev.pando.service.Transaction;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,15 +13,14 @@ import java.util.function.Consumer;
 
 /**
  * The ledger's rows in tables. Each new line also overwrites one row, to which the later release has added a field.
- * That release checks that the first one has kept the field.
+ * That release checks that the first one has kept the field. The two releases also differ in their {@link LineIndexes}.
  *
  * @param onProblem receives what is wrong
  */
 record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> onProblem) implements Lines {
     static final Table<Instant, Boolean> DUE = Table.of("due", Instant.class, Boolean.class);
 
-    private static final Table<Long, Line> LINES = Table.of("lines", Long.class, Line.class);
-    private static final Index<Long, Line> BY_NONCE = LINES.index("by-nonce", Long.class, Line::nonce);
+    private static final Table<Long, Line> LINES = LineIndexes.LINES;
     private static final Table<Boolean, String> PADDING = Table.of("padding", Boolean.class, String.class);
     private static final Table<Boolean, Head> HEAD = Table.of("head", Boolean.class, Head.class);
     private static final Table<Boolean, LaterHead> LATER_HEAD = Table.of("head", Boolean.class, LaterHead.class);
@@ -34,9 +31,8 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
     record LaterHead(long position, Optional<Long> lastOfLaterRelease) {}
 
     static Tables declared(boolean isFirstRelease) {
-        return isFirstRelease
-                ? Tables.onHeap(LINES, DUE, PADDING, HEAD)
-                : Tables.onHeap(LINES, DUE, PADDING, LATER_HEAD).indexes(BY_NONCE);
+        Tables tables = Tables.onHeap(LINES, DUE, PADDING, isFirstRelease ? HEAD : LATER_HEAD);
+        return LineIndexes.of(isFirstRelease).addTo(tables);
     }
 
     @Override
@@ -52,27 +48,20 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
     @Override
     public List<Line> all() {
         List<Line> lines = tx.scan(LINES).values();
-        if (!isFirstRelease
-                && !tx.scan(BY_NONCE)
-                        .values()
-                        .equals(lines.stream()
-                                .sorted(Comparator.comparing(Line::nonce))
-                                .toList())) {
-            onProblem.accept("the index differs from the table");
-        }
+        LineIndexes.of(isFirstRelease).check(tx, lines, onProblem);
         return lines;
     }
 
     @Override
     public void add(Line line, int paddingBytes) {
         Transaction writer = (Transaction) tx;
+        if (line.position() % 8 == 0) {
+            all();
+        }
         if (isFirstRelease) {
             writer.put(HEAD, true, new Head(line.position()));
         } else {
             checkAddedField();
-            if (line.position() % 8 == 0) {
-                all();
-            }
             writer.put(LATER_HEAD, true, new LaterHead(line.position(), Optional.of(line.position())));
         }
         if (line.dueMs() != 0) {
