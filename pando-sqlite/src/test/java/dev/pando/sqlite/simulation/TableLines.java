@@ -42,6 +42,9 @@ record TableLines(ReadTransaction tx, boolean isFirstRelease, Consumer<String> o
 
     @Override
     public Line last() {
+        if (!(tx instanceof Transaction)) {
+            all(); // most queries ask for the last line, and they also run on members that do not lead
+        }
         return tx.scan(LINES).descending().first().map(Map.Entry::getValue).orElse(Line.START);
     }
 
