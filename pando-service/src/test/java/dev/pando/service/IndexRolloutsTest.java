@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs members whose releases declare different indexes of one table. */
-@Tag("extended")
+@Tag("slow")
 final class IndexRolloutsTest {
     record User(String email) {}
 
@@ -177,7 +177,6 @@ final class IndexRolloutsTest {
     }
 
     @Test
-    @Tag("slow")
     void addingTighteningAndRemovingAnIndexOfALargeTableFailsNoLookup() throws Exception {
         Member without = add();
         load(without, MANY_ROWS);
