@@ -12,7 +12,7 @@ final class DeadlineShare {
     static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** What background work pays for its time. Its writes must also be appended and applied, which its runs leave out. */
-    private static final int BACKGROUND_PRICE = 8;
+    private static final int BACKGROUND_PRICE = 32;
 
     private final boolean isBackground;
 
