@@ -25,10 +25,11 @@ final class Evidence {
     /** The id of each message whose delivery was attempted. */
     final Map<Ledger.Receipt, UUID> delivered = new HashMap<>();
 
-    /** The attempted messages of which no attempt has succeeded. */
-    final Set<Ledger.Receipt> unaccepted = new HashSet<>();
+    /** The receiver of each line's ledger, by the line's nonce. A seed may have several ledgers. */
+    private final Map<Long, Receiver> receivers = new HashMap<>();
 
-    long lastAttemptedPosition;
+    /** How often the repeating job has run. */
+    long beats;
 
     final Set<Goal> reached = EnumSet.noneOf(Goal.class);
 
@@ -50,13 +51,32 @@ final class Evidence {
         DEADLINE_FAILED,
         SCHEDULED_COMMAND_APPLIED,
         DELIVERY_FAILED,
+        LEADERSHIP_ENDED_DURING_DELIVERY,
+        JOB_RAN_WITH_WRONG_DATE,
         MIGRATION_APPLIED,
         MIGRATION_FAILED,
         FILES_KEPT,
         MEMBER_DISAGREED
     }
 
+    /** What one ledger's deliveries have attempted. */
+    static final class Receiver {
+        /** The attempted messages of which no attempt has succeeded. */
+        final Set<Ledger.Receipt> unaccepted = new HashSet<>();
+
+        long lastAttemptedPosition;
+    }
+
     private final Set<Long> evaluated = new HashSet<>();
+
+    /** Records that a line belongs to the ledger of the previous one. */
+    void created(Line line) {
+        receivers.put(line.nonce(), line.position() == 1 ? new Receiver() : receivers.get(line.previousNonce()));
+    }
+
+    Receiver receiverOf(Ledger.Receipt receipt) {
+        return receivers.get(receipt.nonce());
+    }
 
     static boolean hasReceipt(Line line) {
         return line.position() % 4 == 0;

@@ -18,6 +18,7 @@ final class Ledger {
 
     private static final Service FIRST_API = named("ledger")
             .command("remind", Remind.class)
+            .command("beat", Beat.class)
             .command("hang", Hang.class)
             .query("stall", Stall.class);
     private static final Service SECOND_API = FIRST_API.command("added", Added.class);
@@ -84,10 +85,13 @@ final class Ledger {
     /** A command whose handler returns only after it was abandoned, or never. */
     record Hang(long id) implements Command<Line> {}
 
-    /** Only a schedule runs this command, which sends a {@link Receipt}. */
+    /** Only a schedule runs this command, which sends some {@link Receipt}s. */
     record Remind(long nonce) implements Command<Void> {}
 
-    /** @param position 0 for the reminder of a line */
+    /** The command of a repeating job. */
+    record Beat() implements Command<Void> {}
+
+    /** @param position 0 or less for the reminders of a line */
     record Receipt(long position, long nonce) {}
 
     /** A query like {@link Hang}. */

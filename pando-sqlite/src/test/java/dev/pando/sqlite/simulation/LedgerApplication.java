@@ -18,6 +18,7 @@ import dev.pando.testkit.world.Dates;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,6 +32,12 @@ final class LedgerApplication implements Application {
 
     /** Allows for a failing migration, which each new leader tries again. */
     private static final long READ_TIMEOUT_NANOS = 3_000_000_000L;
+
+    private static final Duration JOB_INTERVAL = Duration.ofSeconds(1);
+    private static final long MAX_WRONG_DATE_NANOS = 3_000_000_000L;
+
+    /** Allows for a wrong date that is not yet corrected, and for the back-off of a deadline that fails. */
+    private static final long JOB_TIMEOUT_NANOS = 10_000_000_000L;
 
     private final World world;
     private final FaultTargets servers;
@@ -47,6 +54,7 @@ final class LedgerApplication implements Application {
     private final Map<LocalMember, BooleanSupplier> watched = new LinkedHashMap<>();
 
     private final boolean hasMismatches;
+    private final boolean hasJob;
 
     /** The last process on each machine that has disagreed with an effect. */
     private final Map<SimulatedMachine, Integer> disagreeing = new HashMap<>();
@@ -74,6 +82,8 @@ final class LedgerApplication implements Application {
         this.entriesPerSnapshot = random.nextInt(40, 400);
         // The oracles and the operator of a simulation with hosts treat every halt as a fault of the application.
         this.hasMismatches = random.happens(300) && options.groups() == 0;
+        // A simulation with hosts requires that its groups become idle.
+        this.hasJob = place != Place.MEMORY && options.groups() == 0;
     }
 
     @Override
@@ -85,12 +95,22 @@ final class LedgerApplication implements Application {
                 rollouts.releaseOn(machine),
                 base.maxEntryBytes(),
                 random.split(),
+                () -> leadsAnyCluster(machine),
                 evidence,
                 onViolation);
         Handlers<?, ?> handlers = code.on(place, () -> disagrees(machine));
+        if (hasJob) {
+            handlers = handlers.every("beat", JOB_INTERVAL, new Ledger.Beat());
+        }
         return handlers.register(Ledger.ORDINARY_HANDLERS.register(base))
                 .segmentBytes(16 << 10)
                 .compaction(situation -> situation.entries() >= entriesPerSnapshot);
+    }
+
+    private boolean leadsAnyCluster(SimulatedMachine machine) {
+        return callers.keySet().stream()
+                .flatMap(cluster -> cluster.members().stream())
+                .anyMatch(member -> member.machine() == machine && member.hasLed());
     }
 
     private boolean disagrees(SimulatedMachine machine) {
@@ -114,10 +134,19 @@ final class LedgerApplication implements Application {
         for (SimulatedMachine machine : servers.running()) {
             boolean jumps = random.happens(30);
             if (jumps && !isStopped) {
-                dates.adjust(machine);
+                jump(machine);
             }
         }
         world.time().schedule(CHECK_INTERVAL_NANOS, this::tick);
+    }
+
+    /** Most jumps are small. The others set the date a day ahead or back, for up to three seconds. */
+    private void jump(SimulatedMachine machine) {
+        dates.adjust(machine);
+        if (random.happens(300)) {
+            machine.setDate(machine.date().plus(Duration.ofDays(random.nextBoolean() ? 1 : -1)));
+            world.time().schedule(random.nextLong(0, MAX_WRONG_DATE_NANOS), () -> dates.adjust(machine));
+        }
     }
 
     private void checkHealth(LocalMember member) {
@@ -210,7 +239,18 @@ final class LedgerApplication implements Application {
             world.block(
                     READ_TIMEOUT_NANOS, () -> each.transactional.undelivered().isEmpty());
             each.transactional.verifyReceipts(callers.size() == 1);
+            if (hasJob) {
+                verifyJobRuns();
+            }
         });
+    }
+
+    private void verifyJobRuns() {
+        long beats = evidence.beats;
+        world.block(JOB_TIMEOUT_NANOS, () -> evidence.beats > beats);
+        if (evidence.beats == beats) {
+            throw new Violation("JobsContinue", "the repeating job has stopped after " + beats + " runs");
+        }
     }
 
     private static boolean areAllMembersUp(ClusterHistory cluster) {

@@ -12,6 +12,7 @@ import dev.pando.service.store.StoreProvider;
 import dev.pando.sqlite.simulation.Evidence.Goal;
 import dev.pando.sqlite.simulation.Ledger.Added;
 import dev.pando.sqlite.simulation.Ledger.All;
+import dev.pando.sqlite.simulation.Ledger.Beat;
 import dev.pando.sqlite.simulation.Ledger.Behaviour;
 import dev.pando.sqlite.simulation.Ledger.Declined;
 import dev.pando.sqlite.simulation.Ledger.Gated;
@@ -24,6 +25,7 @@ import dev.pando.sqlite.simulation.Ledger.Release;
 import dev.pando.sqlite.simulation.Ledger.Remind;
 import dev.pando.sqlite.simulation.Ledger.Stall;
 import dev.pando.testkit.Violation;
+import dev.pando.testkit.world.Dates;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SimulatedThread;
@@ -45,6 +47,9 @@ final class LedgerHandlers {
     private static final long TIMEOUT_NANOS = 300 * MILLI;
     private static final long MAX_HANG_NANOS = 10 * TIMEOUT_NANOS;
 
+    /** With several messages in a round, the leadership can end between two of them. */
+    private static final int RECEIPTS_PER_REMINDER = 4;
+
     private final World world;
     private final SimulatedMachine machine;
     private final int process;
@@ -54,6 +59,9 @@ final class LedgerHandlers {
     private final Consumer<Violation> onViolation;
     private final SeededRandom random;
 
+    /** Whether this process is a leader, as far as it knows. */
+    private final BooleanSupplier leads;
+
     private Outbox<Receipt> receipts = Ledger.RECEIPTS;
 
     LedgerHandlers(
@@ -62,6 +70,7 @@ final class LedgerHandlers {
             Release release,
             int maxEntryBytes,
             SeededRandom random,
+            BooleanSupplier leads,
             Evidence evidence,
             Consumer<Violation> onViolation) {
         this.world = world;
@@ -70,6 +79,7 @@ final class LedgerHandlers {
         this.release = release;
         this.maxEntryBytes = maxEntryBytes;
         this.random = random;
+        this.leads = leads;
         this.evidence = evidence;
         this.onViolation = onViolation;
     }
@@ -94,7 +104,7 @@ final class LedgerHandlers {
     private Handlers<?, ?> onSqlite(StoreProvider<Connection, Connection> provider) {
         TransactionalStore<Connection, Connection> store = () -> provider;
         receipts = Ledger.ORDERED_RECEIPTS;
-        return withoutDeadlines(store, SqlLines::new, context -> dateMs())
+        return withoutDeadlines(store, SqlLines::new, context -> trueDateMs())
                 .onOutbox(receipts, this::deliver)
                 .onDue(
                         db -> dueMs(new SqlLines(db)).map(Instant::ofEpochMilli),
@@ -104,13 +114,18 @@ final class LedgerHandlers {
     private Handlers<?, ?> onTables() {
         boolean isFirst = release == Release.FIRST;
         Function<ReadTransaction, Lines> lines = tx -> new TableLines(tx, isFirst, problem -> check(false, problem));
-        return withoutDeadlines(TableLines.declared(isFirst), lines, context -> dateMs())
+        return withoutDeadlines(TableLines.declared(isFirst), lines, context -> trueDateMs())
                 .onOutbox(receipts, this::deliver)
                 .onDue(TableLines.DUE, (tx, row) -> expire(lines.apply(tx), dateMs()));
     }
 
     private long dateMs() {
         return machine.date().toEpochMilli();
+    }
+
+    /** A deadline that counted from a date a day ahead would outlast the seed. */
+    private long trueDateMs() {
+        return Dates.START.plusNanos(world.nowNanos()).toEpochMilli();
     }
 
     /** @param clock returns the time from which a new deadline counts */
@@ -123,6 +138,7 @@ final class LedgerHandlers {
                         Post.class,
                         (state, post, context) -> post(lines.apply(state), post, clock.applyAsLong(context)))
                 .onVoidCommand(Remind.class, (state, remind) -> remind(lines.apply(state), remind))
+                .onVoidCommand(Beat.class, (state, beat) -> beat())
                 .onCommand(Hang.class, (state, hang) -> hangInCommand(lines.apply(state), hang))
                 .onQuery(Stall.class, (state, query) -> hang(Goal.QUERY_ABANDONED, /* mustEnd= */ false))
                 .onQuery(Last.class, (state, query) -> lines.apply(state).last())
@@ -142,7 +158,7 @@ final class LedgerHandlers {
         Line last = lines.last();
         boolean setsDeadline = post.behaviour() == Behaviour.SETS_DEADLINE && last.dueMs() == 0;
         long dueMs = setsDeadline ? nowMs + random.skewed(1, 5_000) : last.dueMs();
-        Line line = last.next(post.id(), nonce(), dueMs);
+        Line line = lineAfter(last, post.id(), dueMs);
         if (post.behaviour() == Behaviour.OVERSIZED) {
             evidence.failed(line);
             lines.add(line, maxEntryBytes);
@@ -181,13 +197,25 @@ final class LedgerHandlers {
     }
 
     private void remind(Lines lines, Remind remind) throws IOException {
-        lines.agenda().orElseThrow().send(receipts, new Receipt(0, remind.nonce()));
+        for (int i = 0; i < RECEIPTS_PER_REMINDER; i++) {
+            lines.agenda().orElseThrow().send(receipts, new Receipt(-i, remind.nonce()));
+        }
         if (random.happens(100)) {
             throw new IOException("A deliberate failure.");
         }
     }
 
+    private void beat() {
+        evidence.beats++;
+        long errorMs = dateMs() - trueDateMs();
+        evidence.reachedIf(errorMs > Duration.ofHours(1).toMillis(), Goal.JOB_RAN_WITH_WRONG_DATE);
+    }
+
     private void deliver(UUID id, Receipt receipt) throws IOException {
+        if (hasCrashed()) {
+            throw new IOException("The member has crashed during an earlier delivery of this round.");
+        }
+        check(leads.getAsBoolean(), "a delivery of " + receipt + " has begun after the leadership");
         if (!evidence.delivered.containsKey(receipt)) {
             checkOrder(receipt);
         }
@@ -195,21 +223,33 @@ final class LedgerHandlers {
         check(first.equals(id), receipt + " was sent twice, or has changed its id");
         check(!evidence.failedRuns.contains(receipt.nonce()), receipt + " comes from a run that has failed");
         evidence.reachedIf(receipt.position() == 0, Goal.SCHEDULED_COMMAND_APPLIED);
+        if (random.happens(300)) {
+            awaitReceiver();
+        }
         if (random.happens(50)) {
             evidence.reached.add(Goal.DELIVERY_FAILED);
             throw new IOException("A deliberate failure.");
         }
-        evidence.unaccepted.remove(receipt);
+        evidence.receiverOf(receipt).unaccepted.remove(receipt);
+    }
+
+    private void awaitReceiver() throws IOException {
+        block(random.nextLong(MILLI, TIMEOUT_NANOS), () -> false);
+        if (hasCrashed()) {
+            throw new IOException("The member has crashed.");
+        }
+        evidence.reachedIf(!leads.getAsBoolean(), Goal.LEADERSHIP_ENDED_DURING_DELIVERY);
     }
 
     /** Checks a receipt's first attempt. The receipts of reminders have no position. */
     private void checkOrder(Receipt receipt) {
+        Evidence.Receiver receiver = evidence.receiverOf(receipt);
         boolean mayOvertake = !receipts.equals(Ledger.ORDERED_RECEIPTS);
-        check(mayOvertake || evidence.unaccepted.isEmpty(), receipt + " has overtaken " + evidence.unaccepted);
-        evidence.unaccepted.add(receipt);
+        check(mayOvertake || receiver.unaccepted.isEmpty(), receipt + " has overtaken " + receiver.unaccepted);
+        receiver.unaccepted.add(receipt);
         if (receipt.position() > 0) {
-            check(receipt.position() > evidence.lastAttemptedPosition, receipt + " follows a later receipt");
-            evidence.lastAttemptedPosition = receipt.position();
+            check(receipt.position() > receiver.lastAttemptedPosition, receipt + " follows a later receipt");
+            receiver.lastAttemptedPosition = receipt.position();
         }
     }
 
@@ -248,6 +288,12 @@ final class LedgerHandlers {
         return lateResult;
     }
 
+    private Line lineAfter(Line last, long id, long dueMs) {
+        Line line = last.next(id, nonce(), dueMs);
+        evidence.created(line);
+        return line;
+    }
+
     /** The first release computes other values than the later ones. */
     private long nonce() {
         return release == Release.FIRST ? random.nextLong() | 1 : random.nextLong() << 1;
@@ -255,7 +301,7 @@ final class LedgerHandlers {
 
     private Line add(Lines lines, long id) throws Exception {
         Line last = lines.last();
-        Line line = last.next(id, nonce(), last.dueMs());
+        Line line = lineAfter(last, id, last.dueMs());
         lines.add(line, 0);
         return line;
     }
@@ -281,7 +327,7 @@ final class LedgerHandlers {
     private void expire(Lines lines, long nowMs) throws Exception {
         Line last = lines.last();
         check(last.dueMs() != 0 && last.dueMs() <= nowMs, "the handler of deadlines ran early after " + last);
-        Line line = last.next(Line.DEADLINE, nonce(), 0);
+        Line line = lineAfter(last, Line.DEADLINE, 0);
         lines.add(line, 0);
         if (random.happens(30)) {
             evidence.failed(line);
