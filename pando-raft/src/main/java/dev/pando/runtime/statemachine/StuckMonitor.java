@@ -9,6 +9,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.statemachine.evaluation.Incompatibilities;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import dev.pando.runtime.statemachine.overdue.CallTimeout;
@@ -123,15 +124,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
 
     /** Returns a problem if the application's release does not fit a service's data; otherwise null. Called by any thread. */
     public @Nullable Readiness incompatibility() {
-        for (HostedMachine<?, ?> hosted : machines.all()) {
-            String objection = hosted.machine() instanceof Evaluator<?> evaluator ? evaluator.objection() : null;
-            if (objection != null) {
-                return new Readiness(
-                        Readiness.State.INCOMPATIBLE,
-                        "Service '" + hosted.type().name() + "': " + objection);
-            }
-        }
-        return null;
+        return Incompatibilities.first(machines, Evaluator::objection);
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.snapshot.AppliedState;
-import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import org.jspecify.annotations.Nullable;
 
@@ -55,19 +54,7 @@ public final class WaitingWorkCheck {
             return;
         }
         if (machines.isCaughtUp() && !machines.isStopped()) {
-            problem = findProblem();
+            problem = Incompatibilities.first(machines, Evaluator::findStrandedWork);
         }
-    }
-
-    private @Nullable Readiness findProblem() {
-        for (HostedMachine<?, ?> hosted : machines.all()) {
-            String stranded = hosted.machine() instanceof Evaluator<?> evaluator ? evaluator.findStrandedWork() : null;
-            if (stranded != null) {
-                return new Readiness(
-                        Readiness.State.INCOMPATIBLE,
-                        "Service '" + hosted.type().name() + "': " + stranded);
-            }
-        }
-        return null;
     }
 }
