@@ -22,7 +22,7 @@ final class IndexDifferences<K, V> {
 
     private final HeapBudget budget;
 
-    /** The correction of each entry that was flipped an odd number of times since {@link #settle}. */
+    /** The correction of each entry that has begun to differ since {@link #settle}. The findings lack these. */
     private Map<ByteBuffer, Row> flipped = new HashMap<>();
 
     private IndexFindings findings = IndexFindings.NO_DIFFERENCE;
@@ -84,10 +84,13 @@ final class IndexDifferences<K, V> {
         if (entry == null) {
             return;
         }
-        if (areListed()) {
-            flipped.merge(ByteBuffer.wrap(entry), new Row(entry, correction), (_, _) -> null);
-        } else {
+        if (!areListed()) {
             checksum ^= hashOf(entry);
+        } else if (findings.corrections().get(entry) != null) {
+            // This cannot wait, because a second flip may ask for the opposite correction.
+            setCorrections(findings.corrections().remove(entry));
+        } else {
+            flipped.merge(ByteBuffer.wrap(entry), new Row(entry, correction), (_, _) -> null);
         }
     }
 
@@ -119,10 +122,6 @@ final class IndexDifferences<K, V> {
 
     private void settleFlip(Row correction, Rows rows) {
         byte[] entry = correction.key();
-        if (findings.corrections().get(entry) != null) {
-            setCorrections(findings.corrections().remove(entry));
-            return;
-        }
         // Only a function that depends on more than the value asks for a correction that would change nothing.
         boolean isStored = rows.get(entry) != null;
         if (isStored && correction.isDeletion()) {

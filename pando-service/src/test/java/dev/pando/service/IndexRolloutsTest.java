@@ -478,4 +478,21 @@ final class IndexRolloutsTest {
                         tx -> tx.scan(OF_ACCOUNTS).readable().keys()))
                 .containsExactly(1L);
     }
+
+    record Task(boolean isDone) {}
+
+    @Test
+    void correctionChangesItsDirectionWhenAWriteSwapsTheKeysOfTwoFunctions() throws Exception {
+        Table<Long, Task> tasks = Table.of("tasks", Long.class, Task.class);
+        Index<Long, Task> done = tasks.index("by-state", Boolean.class, Task::isDone);
+        Index<Long, Task> open = tasks.index("by-state", Boolean.class, task -> !task.isDone);
+        elect(add(Tables.onHeap(tasks).indexes(done)));
+        Member upgraded = add(Tables.onHeap(tasks).indexes(open));
+
+        service.batch(act(tx -> tx.put(tasks, 1L, new Task(false))));
+        service.batch(act(tx -> tx.put(tasks, 1L, new Task(true))));
+
+        assertThat(upgraded.find(open, true)).isEmpty();
+        assertThat(upgraded.find(open, false)).containsExactly(1L);
+    }
 }
