@@ -24,9 +24,10 @@ final class IndexChecker<K, V> {
                 .toList();
     }
 
-    /** Returns whether a later codec and later forms of the same indexes give every row the same entries. */
+    /** Returns whether a later codec and later forms of the indexes decode and index every row alike. */
     boolean holdsFor(TableCodec<?, ?> laterCodec, List<? extends IndexEntries<?, ?>> later) {
         return laterCodec.objection() == null
+                && laterCodec.values().equals(codec.values())
                 && laterCodec.renamed().equals(codec.renamed())
                 && IntStream.range(0, indexes.size())
                         .allMatch(i -> later.get(i)

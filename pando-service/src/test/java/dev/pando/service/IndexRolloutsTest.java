@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -494,5 +495,32 @@ final class IndexRolloutsTest {
 
         assertThat(upgraded.find(open, true)).isEmpty();
         assertThat(upgraded.find(open, false)).containsExactly(1L);
+    }
+
+    record Counted(String email, int logins) {}
+
+    record LaterCounted(String email, @Nullable Integer logins) {}
+
+    @Test
+    void rowThatLacksAPrimitiveFieldLosesItsEntryWhenItIsRemoved() throws Exception {
+        Table<Long, Counted> table = Table.of("users", Long.class, Counted.class);
+        Table<Long, LaterCounted> later = Table.of("users", Long.class, LaterCounted.class);
+        Index<Long, Counted> index =
+                table.index("by-email", String.class, Counted::email).unique();
+        Index<Long, LaterCounted> laterIndex =
+                later.index("by-email", String.class, LaterCounted::email).unique();
+        Member old = add(Tables.onHeap(table).indexes(index));
+        elect(old);
+        settle();
+        elect(add(Tables.onHeap(later).indexes(laterIndex)));
+        settle();
+        service.batch(act(tx -> tx.put(later, 1L, new LaterCounted("ann", null))));
+
+        elect(old);
+        service.batch(act(tx -> tx.remove(table, 1L)));
+
+        assertThat(service.batch(act(tx -> tx.put(table, 2L, new Counted("ann", 0)))))
+                .isEmpty();
+        assertThat(old.find(index, "ann")).containsExactly(2L);
     }
 }
