@@ -112,10 +112,14 @@ final class TableWriter extends TableReader implements Transaction {
         entries.forEach(this::writeEntry);
     }
 
-    /** Returns the key of another row than this one whose entry has a prefix; null if there is none. */
+    /**
+     * Returns the key of another row than this one whose entry has a prefix; null if there is none.
+     *
+     * @throws IllegalStateException if a row that does not decode might have that prefix
+     */
     byte @Nullable [] findDuplicate(OpenIndex<?, ?> index, byte[] prefix, byte[] rowKey) {
         Iterator<Row> found = scanEntries(
-                index, prefix, KeyCodec.endOf(prefix), /* isDescending= */ false, /* skipsUndecodable= */ true);
+                index, prefix, KeyCodec.endOf(prefix), /* isDescending= */ false, /* skipsUndecodable= */ false);
         while (found.hasNext()) {
             byte[] other = index.entries().rowKeyOf(found.next().key());
             if (!Arrays.equals(other, rowKey)) {

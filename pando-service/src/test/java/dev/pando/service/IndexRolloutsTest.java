@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs members whose releases declare different indexes of one table. */
 @Tag("slow")
@@ -522,5 +523,17 @@ final class IndexRolloutsTest {
         assertThat(service.batch(act(tx -> tx.put(table, 2L, new Counted("ann", 0)))))
                 .isEmpty();
         assertThat(old.find(index, "ann")).containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {10, 1 << 20})
+    void newUniqueIndexAdmitsNoDuplicateOfAnUndecodableRow(long budgetBytes) throws Exception {
+        Member old = oldMemberBesideAnUndecodableRow();
+        old.tables.findingsBudget = HeapBudget.of(budgetBytes);
+        elect(add(Tables.onHeap(ACCOUNTS).indexes(OF_ACCOUNTS.unique())));
+        Act insert = act(tx -> tx.put(ACCOUNTS, 3L, new Account("bo", Plan.FREE)));
+
+        assertThat(service.batch(insert)).singleElement().asString().contains("cannot decode the row 2");
+        assertThat(service.batch(act(tx -> tx.remove(ACCOUNTS, 2L)), insert)).isEmpty();
     }
 }
