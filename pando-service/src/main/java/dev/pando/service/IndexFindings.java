@@ -34,6 +34,11 @@ record IndexFindings(Extent extent, Tree corrections, Tree undecodable) {
         return entry == null || entry.length == NO_ENTRY.length ? null : entry;
     }
 
+    /** Returns whether another function has written the entries, and this release cannot correct those of some row. */
+    boolean hasUncorrectableRow() {
+        return !corrections.isEmpty() && !undecodable.isEmpty();
+    }
+
     long bytes() {
         return corrections.dataBytes() + undecodable.dataBytes();
     }

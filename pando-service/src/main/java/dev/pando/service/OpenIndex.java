@@ -18,7 +18,8 @@ record OpenIndex<K, V>(IndexEntries<K, V> entries, IndexState state, IndexFindin
     static <K, V> OpenIndex<K, V> of(IndexEntries<K, V> entries, @Nullable IndexState stored, IndexFindings findings) {
         KeyShape shape = entries.shape();
         KeyShape recorded = stored == null ? null : stored.key();
-        IndexState state = stored != null && recorded != null && IndexEntries.continues(shape, recorded)
+        boolean hasSameKeys = recorded != null && IndexEntries.continues(shape, recorded);
+        IndexState state = stored != null && hasSameKeys && !findings.hasUncorrectableRow()
                 ? stored.takenOverBy(shape, entries.index().isUnique)
                 : IndexState.unbuilt(shape);
         return new OpenIndex<>(entries, state, findings);

@@ -536,4 +536,21 @@ final class IndexRolloutsTest {
         assertThat(service.batch(insert)).singleElement().asString().contains("cannot decode the row 2");
         assertThat(service.batch(act(tx -> tx.remove(ACCOUNTS, 2L)), insert)).isEmpty();
     }
+
+    @Test
+    void entryThatAnotherFunctionGaveAnUndecodableRowIsNotTrusted() throws Exception {
+        Member old = oldMemberBesideAnUndecodableRow(
+                LATER.index("by-email", String.class, account -> account.email.toUpperCase(Locale.ROOT)));
+        assertThatThrownBy(() -> old.find(OF_ACCOUNTS, "bo")).hasMessageContaining("cannot decode the row 2");
+
+        elect(old);
+        settle();
+        assertThatThrownBy(() -> old.find(OF_ACCOUNTS, "bo")).hasMessageContaining("cannot decode the row 2");
+        assertThat(leader.logged).last().asString().contains("cannot decode the row 2");
+
+        service.batch(act(tx -> tx.remove(ACCOUNTS, 2L)));
+        settle();
+        assertThat(storedEntries(old, "accounts")).containsExactly(List.of("ann", 1L));
+        assertThat(leader.failures).isEmpty();
+    }
 }
