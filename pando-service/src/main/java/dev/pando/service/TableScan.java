@@ -19,7 +19,6 @@ import java.util.Spliterators;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -45,8 +44,15 @@ final class TableScan<K, V> implements Scan<K, V> {
     private final boolean isDescending;
     private final long maxRows;
 
-    /** Null if the scan keeps every row of its range. */
-    private final @Nullable Predicate<Row> filter;
+    private final Filter filter;
+
+    /** Which rows of its range a scan keeps. */
+    private enum Filter {
+        ALL,
+        READABLE,
+        UNREADABLE,
+        NONE
+    }
 
     /** @param end exclusive */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -76,7 +82,7 @@ final class TableScan<K, V> implements Scan<K, V> {
             Range descending,
             boolean isDescending,
             long maxRows,
-            @Nullable Predicate<Row> filter) {
+            Filter filter) {
         this.transaction = transaction;
         this.codec = codec;
         this.index = index;
@@ -98,7 +104,8 @@ final class TableScan<K, V> implements Scan<K, V> {
     private static <K, V> Scan<K, V> of(
             TableReader transaction, TableCodec<K, V> codec, @Nullable OpenIndex<K, V> index, byte[] start) {
         Range all = new Range(start, KeyCodec.endOf(start));
-        return new TableScan<>(transaction, codec, index, all, all, /* isDescending= */ false, Long.MAX_VALUE, null);
+        return new TableScan<>(
+                transaction, codec, index, all, all, /* isDescending= */ false, Long.MAX_VALUE, Filter.ALL);
     }
 
     private TableScan<K, V> within(Range ifAscending, Range ifDescending) {
@@ -234,24 +241,17 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     @Override
     public Scan<K, V> readable() {
-        return keeping(codec::decodes);
+        return keeping(Filter.READABLE);
     }
 
     @Override
     public Scan<K, V> unreadable() {
-        return keeping(row -> !codec.decodes(row));
+        return keeping(Filter.UNREADABLE);
     }
 
-    private Scan<K, V> keeping(Predicate<Row> condition) {
-        return new TableScan<>(
-                transaction,
-                codec,
-                index,
-                ascending,
-                descending,
-                isDescending,
-                maxRows,
-                filter == null ? condition : filter.and(condition));
+    private Scan<K, V> keeping(Filter added) {
+        Filter both = filter == Filter.ALL || filter == added ? added : Filter.NONE;
+        return new TableScan<>(transaction, codec, index, ascending, descending, isDescending, maxRows, both);
     }
 
     boolean isOf(TableReader owner) {
@@ -276,13 +276,13 @@ final class TableScan<K, V> implements Scan<K, V> {
 
     private Iterator<Row> positions() {
         Range range = isDescending ? descending : ascending;
-        if (range.isEmpty()) {
+        if (range.isEmpty() || filter == Filter.NONE) {
             return Collections.emptyIterator();
         }
+        boolean skipsUndecodable = filter == Filter.READABLE;
         return index == null
                 ? transaction.scanRows(range.lowest, range.end, isDescending)
-                : transaction.scanEntries(
-                        index, range.lowest, range.end, isDescending, /* skipsUndecodable= */ filter != null);
+                : transaction.scanEntries(index, range.lowest, range.end, isDescending, skipsUndecodable);
     }
 
     /** @param decoder receives a row's place in the scan's order, and the row */
@@ -320,11 +320,12 @@ final class TableScan<K, V> implements Scan<K, V> {
     }
 
     private @Nullable Row keptRow(Row row) {
-        if (filter == null) {
+        if (filter == Filter.ALL) {
             return row;
         }
         transaction.requireUsable();
-        return filter.test(row) ? row : null;
+        Filter fitting = codec.decodes(row) ? Filter.READABLE : Filter.UNREADABLE;
+        return filter == fitting ? row : null;
     }
 
     private static Row rowOf(OpenIndex<?, ?> index, Row entry, Rows rows) {

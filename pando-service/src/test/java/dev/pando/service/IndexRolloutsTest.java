@@ -553,4 +553,13 @@ final class IndexRolloutsTest {
         assertThat(storedEntries(old, "accounts")).containsExactly(List.of("ann", 1L));
         assertThat(leader.failures).isEmpty();
     }
+
+    @Test
+    void scanForUnreadableRowsDoesNotMissOneThatNoReleaseHasIndexed() throws Exception {
+        Member old = oldMemberBesideAnUndecodableRow();
+
+        assertThatThrownBy(() ->
+                        old.tables.read(tx -> tx.scan(OF_ACCOUNTS).unreadable().count()))
+                .hasMessageContaining("cannot decode the row 2");
+    }
 }
