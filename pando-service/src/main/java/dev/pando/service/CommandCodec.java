@@ -1,6 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.AccessRole;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.service.keys.RequestKey;
@@ -74,11 +75,17 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
     }
 
     @Override
-    public void checkNew(byte[] command) {
-        if (!Frame.isBuiltIn(command) && Exponents.mayExceedLimit(command)) {
+    public void checkNew(byte[] command, int protocolLevel) {
+        if (Frame.isBuiltIn(command)) {
+            return;
+        }
+        if (Exponents.mayExceedLimit(command)) {
             RequestType type = typeIn(service, command);
             int start = Frame.headerOffset(command) + (Frame.keyOf(command) == null ? 0 : RequestKey.BYTES);
             type.body().checkNew(Arrays.copyOfRange(command, start, command.length));
+        }
+        if (protocolLevel < FeatureLevel.EXACT_FIELDS) { // members at that level read a missing number as 0
+            Command<?> unused = decode(command);
         }
     }
 

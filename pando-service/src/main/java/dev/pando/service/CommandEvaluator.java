@@ -3,6 +3,7 @@ package dev.pando.service;
 import dev.pando.CommandRejectedException;
 import dev.pando.HandlerFailedException;
 import dev.pando.NotDoneException;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.CommandCodec.Keyed;
@@ -101,7 +102,7 @@ final class CommandEvaluator<W> {
     private Request decode(HandlerRun run, byte[] encoded) {
         try {
             Command<?> decoded = run.call(() -> {
-                new CommandCodec(service).checkNew(encoded);
+                new CommandCodec(service).checkNew(encoded, ProtocolLevel.HIGHEST);
                 return service.type().commands().decode(encoded);
             });
             Command<?> command = Keyed.withoutKey(decoded);

@@ -10,7 +10,7 @@ import java.util.Set;
 record OutboxRoute<M>(Outbox<M> outbox, RowJson<M> json, Outbox.NumberedDelivery<M> delivery) {
     /** A message with a field that this release lacks waits, because that field may have been renamed. */
     void deliver(StoredOutboxes.Waiting message) throws Exception {
-        RowJson.Decoded<M> decoded = json.decode(message.json().getBytes(UTF_8));
+        RowJson.Decoded<M> decoded = json.decodeMessage(message.json().getBytes(UTF_8));
         Set<String> unknown = json.unexplainedFieldsOf(decoded);
         if (!unknown.isEmpty()) {
             throw new IllegalStateException(

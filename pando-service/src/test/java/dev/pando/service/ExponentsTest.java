@@ -125,7 +125,7 @@ final class ExponentsTest {
         byte[] amount = json("{'amount':1E+99999999}");
         byte[] command = Frame.encode(Frame.PLAIN, "pay", amount);
 
-        assertThatIllegalArgumentException().isThrownBy(() -> commands.checkNew(command));
+        assertThatIllegalArgumentException().isThrownBy(() -> commands.checkNew(command, 7));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new QueryCodec(service).decode(Frame.encode(Frame.PLAIN, "above", amount)));
         assertThat(commands.decode(command)).isEqualTo(new Pay(ABSURD));

@@ -103,8 +103,11 @@ public final class FeatureLevel {
     /** Free-form JSON in a service's command keeps every digit of its numbers. */
     public static final int EXACT_TREES = 6;
 
-    /** A plain class in a service's command has an empty optional, and not null, where the JSON lacks the field. */
-    public static final int EMPTY_OPTIONALS = 7;
+    /**
+     * A service's command does not decode if it has no value for a primitive field. A plain class has an empty
+     * optional, and not null, where the JSON lacks the field.
+     */
+    public static final int EXACT_FIELDS = 7;
 
     /** A write to SQLite may have a date of its own, and its checksum does not depend on a table's former names. */
     public static final int DATED_WRITES = 7;

@@ -10,9 +10,10 @@ public interface LevelAwareCodec<T> extends Codec<T> {
     /**
      * Checks a command that is not in the log yet. Unlike decoding, this check may become stricter in a new release.
      *
+     * @param protocolLevel the level at which the caller decodes the command next
      * @throws IllegalArgumentException if the command must not be submitted
      */
-    default void checkNew(byte[] command) {}
+    default void checkNew(byte[] command, int protocolLevel) {}
 
     static <T> T decode(Codec<T> codec, ByteBuffer bytes, int protocolLevel) {
         return codec instanceof LevelAwareCodec<T> aware ? aware.decode(bytes, protocolLevel) : codec.decode(bytes);

@@ -264,7 +264,7 @@ public final class CommandValidator {
 
     private static <C> @Nullable String checkCommand(MachineType<C, ?> type, byte[] payload, int level, int version) {
         if (type.commands() instanceof LevelAwareCodec<C> aware) {
-            aware.checkNew(payload);
+            aware.checkNew(payload, level);
         }
         C command =
                 LevelAwareCodec.decode(type.commands(), ByteBuffer.wrap(payload).asReadOnlyBuffer(), level);

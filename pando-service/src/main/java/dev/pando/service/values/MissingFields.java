@@ -76,15 +76,23 @@ final class MissingFields extends BeanDeserializerModifier {
             builder.setValueInstantiator(new OfRecord(usual, config));
             return builder;
         }
+        Map<String, Property> required = requiredOfClass(bean, config, builder);
+        required.keySet().removeIf(mayBeIgnored);
+        UnsetFields.track(required, builder);
+        return builder;
+    }
+
+    /** Returns the fields that JSON must set in a plain class, by their names there. */
+    static Map<String, Property> requiredOfClass(
+            BeanDescription bean, MapperConfig<?> config, BeanDeserializerBuilder builder) {
+        ValueInstantiator usual = builder.getValueInstantiator();
         Map<String, Property> required = parametersOf(bean, config, builder);
         AnnotatedWithParams creator =
                 usual.canCreateFromObjectWith() ? usual.getWithArgsCreator() : usual.getDefaultCreator();
         if (creator instanceof AnnotatedConstructor) { // a factory may set any default
             required.putAll(requiredFieldsOf(bean, config, usual.canCreateFromObjectWith()));
         }
-        required.keySet().removeIf(mayBeIgnored);
-        UnsetFields.track(required, builder);
-        return builder;
+        return required;
     }
 
     /** Returns the fields that must not be null after the class's creator has run without their parameters. */

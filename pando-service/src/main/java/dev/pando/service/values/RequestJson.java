@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class RequestJson {
     private final JsonType exact;
 
-    /** Also reads a missing optional in a plain class as empty, where release 0.7 leaves it null. */
-    private final JsonType filling;
+    /**
+     * Reads a plain class's missing optional as empty, where release 0.7 leaves it null. It rejects what that release
+     * reads as 0 or skips. Only {@link #decodeStrictly} may use it.
+     */
+    private final JsonType strict;
 
     /** Rounds the decimals in a {@code JsonNode} to doubles, as release 0.6 does. */
     private final JsonType rounding;
@@ -48,8 +51,9 @@ public final class RequestJson {
         ObjectMapper ordered = JsonType.exact(type, own);
         this.rounding = JsonType.ofRequest(type, ordered);
         this.exact = JsonType.ofRequest(type, ExactTrees.mapperFor(type, ordered));
-        this.filling = JsonType.ofRequest(type, EmptyOptionals.mapperFor(type, exact.mapper()));
-        this.roundTrip = new RoundTrip(filling, mapper);
+        ObjectMapper filling = EmptyOptionals.mapperFor(type, exact.mapper());
+        this.strict = JsonType.ofRequest(type, rejectingGuesses(filling));
+        this.roundTrip = new RoundTrip(JsonType.ofRequest(type, filling), mapper);
         this.original = JsonType.ofRequest(type, complete);
         this.decodedSize = DecodedSize.of(type);
         this.reduced = reduction.changesAnything()
@@ -57,6 +61,14 @@ public final class RequestJson {
                 : null;
         this.mayBeSorted = Types.partsWithFieldsOf(type).stream()
                 .anyMatch(part -> Types.isOpen(part) || ExactDecoding.isSorted(part));
+    }
+
+    private static ObjectMapper rejectingGuesses(ObjectMapper usual) {
+        ObjectMapper own = usual.copy()
+                .registerModules(
+                        UnwrappedFields.module(), MissingPrimitives.moduleFor(usual.getDeserializationConfig()));
+        AddedPrimitives.rejectNulls(own);
+        return own;
     }
 
     /** A record omits its absent components, so that an old member accepts a request that does not use a new one. */
@@ -137,7 +149,12 @@ public final class RequestJson {
         if (protocolLevel < FeatureLevel.EXACT_TREES) {
             return rounding.decodeInAnyOrder(json);
         }
-        return (protocolLevel < FeatureLevel.EMPTY_OPTIONALS ? exact : filling).decodeInAnyOrder(json);
+        return protocolLevel < FeatureLevel.EXACT_FIELDS ? exact.decodeInAnyOrder(json) : decodeStrictly(json);
+    }
+
+    private @Nullable Object decodeStrictly(byte[] json) {
+        return MissingPrimitives.<@Nullable Object>decode(
+                json, strict::decodeInAnyOrder, (reduced == null ? exact : reduced)::encode);
     }
 
     /**

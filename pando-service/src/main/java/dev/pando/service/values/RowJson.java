@@ -36,6 +36,9 @@ public final class RowJson<V> {
     private final JsonType full;
     private final ObjectReader reader;
 
+    /** See {@link #decodeMessage}. Null until it is first needed. */
+    private volatile @Nullable ObjectReader messageReader;
+
     /** See {@link #requiring}. */
     private final Set<Field> required;
 
@@ -178,10 +181,34 @@ public final class RowJson<V> {
 
     /** @throws UndecodableException if this release cannot decode the value */
     public Decoded<V> decode(byte[] encoded) {
+        return decode(reader, encoded);
+    }
+
+    /**
+     * Decodes a value that has no recorded shape.
+     *
+     * @throws IllegalArgumentException if this release cannot decode it, or see {@link MissingPrimitives}
+     */
+    public Decoded<V> decodeMessage(byte[] encoded) {
+        return MissingPrimitives.decode(
+                encoded, json -> decode(messageReader(), json), decoded -> encodeKnown(decoded.value));
+    }
+
+    private ObjectReader messageReader() {
+        ObjectReader known = messageReader;
+        if (known == null) {
+            Module checking = MissingPrimitives.moduleFor(mappers.usual().getDeserializationConfig());
+            known = readerOf(type, mappers.full().copy().registerModule(checking));
+            messageReader = known;
+        }
+        return known;
+    }
+
+    private Decoded<V> decode(ObjectReader chosen, byte[] encoded) {
         List<Field> outer = UNKNOWN.get();
         UNKNOWN.set(null);
-        try (JsonParser in = new ExactNumbers(reader.createParser(encoded))) {
-            V value = required.isEmpty() ? reader.readValue(in) : readRequired(in);
+        try (JsonParser in = new ExactNumbers(chosen.createParser(encoded))) {
+            V value = required.isEmpty() ? chosen.readValue(in) : readRequired(in);
             if (value == null) {
                 throw new IOException("It decodes to null.");
             }

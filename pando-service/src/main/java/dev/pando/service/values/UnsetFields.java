@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class UnsetFields implements AutoCloseable {
     private static final ThreadLocal<UnsetFields> CURRENT = new ThreadLocal<>();
 
-    private final IdentityHashMap<Object, Map<String, Pending>> byObject = new IdentityHashMap<>();
+    /** The document whose decoding has led to this one's; null if there is none. */
+    private final @Nullable UnsetFields outer = CURRENT.get();
+
+    private final IdentityHashMap<Object, Map<String, Pending>> byObject = new IdentityHashMap<>(2);
 
     /** @param name the field's name in JSON */
     record Pending(Object object, Property field, String name, String path) {
@@ -70,11 +74,17 @@ final class UnsetFields implements AutoCloseable {
 
     /** Returns a field that is missing, or null if there is none. */
     @Nullable Pending first() {
+        return all().stream().min(Comparator.comparing(Pending::path)).orElse(null);
+    }
+
+    List<Pending> all() {
+        if (byObject.isEmpty()) {
+            return List.of();
+        }
         return byObject.values().stream()
                 .flatMap(pending -> pending.values().stream())
                 .filter(Pending::isUnset)
-                .min(Comparator.comparing(Pending::path))
-                .orElse(null);
+                .toList();
     }
 
     private void remove(Object object, String property) {
@@ -87,7 +97,7 @@ final class UnsetFields implements AutoCloseable {
 
     @Override
     public void close() {
-        CURRENT.remove();
+        CURRENT.set(outer);
     }
 
     private static final class Creator extends ValueInstantiator.Delegating {
