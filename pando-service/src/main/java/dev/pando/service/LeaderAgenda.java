@@ -10,7 +10,6 @@ import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.store.EffectStore;
-import dev.pando.service.values.Nulls;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -113,8 +112,7 @@ final class LeaderAgenda<W, V> {
         @Override
         public Encoded encode(Command<?> command) {
             RequestType type = handlers.service().declarations().request(command.getClass());
-            Nulls.check(command);
-            return new Encoded(type.name(), new String(type.body().encode(command), UTF_8));
+            return new Encoded(type.name(), new String(type.encodeScheduled(command), UTF_8));
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.pando.service;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A declared command or query. Only a command has a role and features.
  *
- * @param garbledKeys the class of map keys in the request or its result that cannot arrive; null if there is none
+ * @param garbledResultKeys the class of map keys in the result that cannot arrive; null if there is none
  * @param role what a remote caller needs; null for the usual role
  */
 record RequestType(
@@ -29,7 +30,7 @@ record RequestType(
         RequestJson body,
         JsonType result,
         RoundTrip resultTrip,
-        @Nullable Class<?> garbledKeys,
+        @Nullable Class<?> garbledResultKeys,
         @Nullable AccessRole role,
         List<Feature> features)
         implements Declarations.Declared {
@@ -49,13 +50,12 @@ record RequestType(
         }
         RequestJson body = new RequestJson(type, mapper);
         JsonType json = JsonType.ofResult(result, mapper);
-        Class<?> inBody = body.findGarbledKeys();
-        Class<?> garbledKeys = inBody == null ? MapKeys.findGarbled(json) : inBody;
+        Class<?> garbledKeys = MapKeys.findGarbled(json);
         return new RequestType(name, type, body, json, new RoundTrip(json, mapper), garbledKeys, null, List.of());
     }
 
     RequestType withRole(AccessRole required) {
-        return new RequestType(name, type, body, result, resultTrip, garbledKeys, required, features);
+        return new RequestType(name, type, body, result, resultTrip, garbledResultKeys, required, features);
     }
 
     RequestType since(int version, Predicate<Object> isUsedBy) {
@@ -64,7 +64,7 @@ record RequestType(
         }
         List<Feature> more = new ArrayList<>(features);
         more.add(new Feature(version, isUsedBy));
-        return new RequestType(name, type, body, result, resultTrip, garbledKeys, role, List.copyOf(more));
+        return new RequestType(name, type, body, result, resultTrip, garbledResultKeys, role, List.copyOf(more));
     }
 
     int highestVersion() {
@@ -91,11 +91,30 @@ record RequestType(
 
     /** Rejects a new call if a map's keys cannot arrive. The log may hold such commands, so it stays declared. */
     void requireExactKeys() {
-        if (garbledKeys != null) {
+        rejectKeys(body.garbledKeys());
+        rejectKeys(garbledResultKeys);
+    }
+
+    private void rejectKeys(@Nullable Class<?> garbled) {
+        if (garbled != null) {
             throw new IllegalArgumentException("The " + this + " or its result has a map whose keys would change,"
-                    + " because JSON holds a " + garbledKeys.getSimpleName() + " as the text of its toString()."
+                    + " because JSON holds a " + garbled.getSimpleName() + " as the text of its toString()."
                     + " Annotate that class's one field with @JsonValue, or use a List of records.");
         }
+    }
+
+    /** Also decodes the command, because its caller will not be there to learn that it cannot run. */
+    byte[] encodeScheduled(Object command) {
+        rejectKeys(body.garbledKeys());
+        Nulls.check(command);
+        byte[] json = body.encode(command);
+        try {
+            Object unused = body.decode(json, ProtocolLevel.HIGHEST);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "Cannot schedule the " + this + ", because it could not be read back. " + e.getMessage(), e);
+        }
+        return json;
     }
 
     /** See {@link RequestJson#decodeTyped}. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -231,5 +232,22 @@ final class ChangedFieldsTest {
         RequestJson json = new RequestJson(WithDefault.class, JsonType.newMapper());
 
         assertThat(json.decode("{}".getBytes(UTF_8), 7)).hasFieldOrPropertyWithValue("limit", 0);
+    }
+
+    record Choice(String name) {}
+
+    record Vote(Map<Choice, Integer> votes) implements Limit {}
+
+    @Test
+    void commandWhoseKeysWouldChangeIsNotScheduledWithAnyMapper() {
+        Vote vote = new Vote(Map.of(new Choice("tea"), 1));
+        DrivenService driven = lead(Service.named("s", new ObjectMapper())
+                .command("start", Start.class)
+                .command("vote", Vote.class)
+                .transactional(TABLES)
+                .onVoidCommand(Start.class, (tx, start) -> tx.schedule("id", Instant.EPOCH, vote))
+                .onVoidCommand(Vote.class, (tx, it) -> received.add(it)));
+
+        assertThat(driven.batch(new Start())).singleElement().asString().contains("keys would change");
     }
 }

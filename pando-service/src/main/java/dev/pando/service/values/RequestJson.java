@@ -32,6 +32,7 @@ public final class RequestJson {
     private final @Nullable JsonType reduced;
 
     private final RoundTrip roundTrip;
+    private final @Nullable Class<?> garbledKeys;
     private final boolean mayBeSorted;
     private final DecodedSize decodedSize;
 
@@ -54,6 +55,7 @@ public final class RequestJson {
         ObjectMapper filling = EmptyOptionals.mapperFor(type, exact.mapper());
         this.strict = JsonType.ofRequest(type, rejectingGuesses(filling));
         this.roundTrip = new RoundTrip(JsonType.ofRequest(type, filling), mapper);
+        this.garbledKeys = MapKeys.findGarbled(exact);
         this.original = JsonType.ofRequest(type, complete);
         this.decodedSize = DecodedSize.of(type);
         this.reduced = reduction.changesAnything()
@@ -123,8 +125,8 @@ public final class RequestJson {
     }
 
     /** See {@link MapKeys#findGarbled}. */
-    public @Nullable Class<?> findGarbledKeys() {
-        return MapKeys.findGarbled(exact);
+    public @Nullable Class<?> garbledKeys() {
+        return garbledKeys;
     }
 
     public DecodedSize decodedSize() {
