@@ -19,6 +19,8 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -35,9 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Sends a value of each generated type through every path: a row, a request from Java and as JSON, a result and an
- * error. It arrives equal, or, if JSON cannot hold it, the call fails. JSON with a mistake is rejected, and a later
- * release never invents a value for a field that has none.
+ * Sends a value of each generated type through every path: a row, a request from Java and as JSON, a result, an
+ * error, a scheduled command and an outbox's message. It arrives equal, or, if JSON cannot hold it, the call fails.
+ * JSON with a mistake is rejected, and a later release never invents a value for a field that has none.
  */
 @Tag("real-clock")
 @Tag("slow")
@@ -50,6 +52,16 @@ final class RandomExactnessTest {
 
     /** What the latest handler has received. */
     private final AtomicReference<Object> received = new AtomicReference<>();
+
+    private final TestLeader leader = new TestLeader();
+
+    /** Schedules a command or sends a message. */
+    record Start() implements Command<Void> {}
+
+    /** One path through the agenda. */
+    private interface AgendaPath {
+        Handlers<Transaction, ReadTransaction> handlersOf(String release) throws Exception;
+    }
 
     /** One generated type. */
     private record Subject(Sample sample, int number, ClassLoader classes) {
@@ -101,6 +113,11 @@ final class RandomExactnessTest {
                     checkJavaCalls(subject, service.of(member));
                     checkJsonCalls(subject, new DeclaredJson(service).on(member));
                     checkRows(subject);
+                    checkEarlierClient(subject);
+                    checkAgenda(subject, "a scheduled command", release -> scheduling(subject, release));
+                    if (!subject.sample.is(Trait.UNWRAPPED)) {
+                        checkAgenda(subject, "a message", release -> sending(subject, release));
+                    }
                 }
             }
         }
@@ -201,6 +218,84 @@ final class RandomExactnessTest {
         return isCommand
                 ? calls.submit("send" + subject.number, json, null, null)
                 : calls.read("ask" + subject.number, json, Consistency.LINEARIZABLE);
+    }
+
+    private static Service serviceOf(Subject subject, String release) throws ClassNotFoundException {
+        return Service.named("s")
+                .command("start", Start.class)
+                .command("send", subject.<Command<Object>>type(release, "Send"));
+    }
+
+    private static void checkEarlierClient(Subject subject) throws Exception {
+        if (subject.sample.is(Trait.LOSSY)) {
+            return;
+        }
+        byte[] sent = new CommandCodec(serviceOf(subject, "First")).encode(subject.create("Send", subject.value()));
+        CommandCodec later = new CommandCodec(serviceOf(subject, "Primitive"));
+        if (subject.sample.is(Trait.CHANGED)) {
+            assertThatThrownBy(() -> later.decode(sent), "%s", subject.sample).hasMessageContaining("limit");
+        } else {
+            check(subject, "an earlier client's command", () -> fieldOf(later.decode(sent)));
+        }
+    }
+
+    private Handlers<Transaction, ReadTransaction> scheduling(Subject subject, String release) throws Exception {
+        Command<Object> send = subject.create("Send", subject.value());
+        Instant due = Instant.ofEpochMilli(leader.dateMs + 1);
+        return serviceOf(subject, release)
+                .transactional(Tables.onHeap())
+                .onVoidCommand(Start.class, (tx, _) -> tx.schedule("id", due, send))
+                .onCommand(subject.<Command<Object>>type(release, "Send"), (_, it) -> receive(it));
+    }
+
+    private Handlers<Transaction, ReadTransaction> sending(Subject subject, String release) throws Exception {
+        Outbox<Object> outbox = Outbox.of("o", subject.type(release, "Row"));
+        Object message = subject.create("Row", subject.value());
+        return Service.named("s")
+                .command("start", Start.class)
+                .transactional(Tables.onHeap())
+                .onVoidCommand(Start.class, (tx, _) -> tx.send(outbox, message))
+                .onOutbox(outbox, (_, it) -> receive(it));
+    }
+
+    private void checkAgenda(Subject subject, String name, AgendaPath path) throws Exception {
+        try (OpenTables tables = new OpenTables(dir, Tables.onHeap())) {
+            check(subject, name, () -> {
+                start(path, tables);
+                return runAgenda(path, "First", tables);
+            });
+            if (subject.sample.is(Trait.LOSSY)) {
+                return;
+            }
+            start(path, tables);
+            if (subject.sample.is(Trait.CHANGED)) {
+                assertThat(runAgenda(path, "Primitive", tables))
+                        .as("%s", subject.sample)
+                        .isNull();
+                assertThat(leader.logged.getFirst()).hasMessageContaining("limit");
+            }
+            String reading = subject.sample.is(Trait.CHANGED) ? "First" : "Primitive";
+            check(subject, name + " that has waited", () -> runAgenda(path, reading, tables));
+        }
+    }
+
+    private DrivenService lead(AgendaPath path, String release, OpenTables tables) throws Exception {
+        leader.term++;
+        leader.logged.clear();
+        return new DrivenService(path.handlersOf(release), tables, leader);
+    }
+
+    private void start(AgendaPath path, OpenTables tables) throws Exception {
+        List<String> failures = lead(path, "First", tables).batch(new Start());
+        if (!failures.isEmpty()) {
+            throw new IllegalStateException(failures.getFirst());
+        }
+    }
+
+    private Object runAgenda(AgendaPath path, String release, OpenTables tables) throws Exception {
+        received.set(null);
+        lead(path, release, tables).pass(Duration.ofSeconds(2));
+        return received.get();
     }
 
     private void checkRows(Subject subject) throws Exception {
