@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -106,10 +107,18 @@ final class TableFit<K, V> {
         history = latest.historyWith(layout);
         values = values.requiring(layout.nullablePrimitivesIn(history));
         renamed = layout.renamedIn(history);
-        changes = latest.hasHad(keys.shape(), valueShape) ? null : new ShapeChanges(latest.value(), valueShape);
+        changes = changesSince(latest);
         isSearched = false;
         witness = null;
         objection = null;
+    }
+
+    private @Nullable ShapeChanges changesSince(RecordedShape latest) {
+        Set<String> newPrimitives = latest.history() == null ? Set.of() : layout.newPrimitivesAfter(latest.history());
+        if (!latest.hasHad(keys.shape(), valueShape)) {
+            return new ShapeChanges(latest.value(), valueShape, newPrimitives);
+        }
+        return newPrimitives.isEmpty() ? null : new ShapeChanges(valueShape, valueShape, newPrimitives);
     }
 
     /**

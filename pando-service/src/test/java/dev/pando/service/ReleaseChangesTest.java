@@ -269,6 +269,7 @@ final class ReleaseChangesTest {
                         "drops the field city and adds address.city"),
                 Arguments.of(
                         Release.ofValue(new OptionalCount("tea", Optional.empty())), ITEM, "Item.count has no value"),
+                Arguments.of(Release.ofValue(new BoxedCount("tea", null)), ITEM, "Item.count has no value"),
                 Arguments.of(
                         Release.ofValue(
                                 new Chain(Optional.of(1), Optional.of(new Chain(Optional.empty(), Optional.empty())))),
@@ -517,6 +518,7 @@ final class ReleaseChangesTest {
         nullable.write(upgraded);
 
         OpenTables rolledBack = upgraded.addMember(ITEM.tables());
+        assertThat(rolledBack.store.objection()).isNull();
         rolledBack.lead();
 
         assertThatThrownBy(() -> ITEM.assertReadBy(rolledBack)).hasMessageContaining("Item.count has no value");

@@ -15,7 +15,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +26,15 @@ import org.jspecify.annotations.Nullable;
  * @param parts by their names in the latest {@link RowShape}, without those that have nothing to record
  * @param names the other names under which rows may have this field
  * @param isNullable whether a release could store this field without a value
+ * @param wasPrimitive whether a release has declared this field as a primitive, so that another may be a rollback
  */
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record FieldHistory(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<String, FieldHistory> parts,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedSet<String> names,
-        @JsonProperty("nullable") boolean isNullable) {
+        @JsonProperty("nullable") boolean isNullable,
+        @JsonProperty("primitive") boolean wasPrimitive) {
     public static final FieldHistory NONE = ofField(Set.of(), /* isNullable= */ false);
 
     /** The kinds that a primitive field can have. A shape does not tell {@code int} from {@code Integer}. */
@@ -46,7 +47,7 @@ public record FieldHistory(
     }
 
     private static FieldHistory ofField(Set<String> names, boolean isNullable) {
-        return new FieldHistory(new TreeMap<>(), new TreeSet<>(names), isNullable);
+        return new FieldHistory(new TreeMap<>(), new TreeSet<>(names), isNullable, /* wasPrimitive= */ false);
     }
 
     /**
@@ -80,9 +81,16 @@ public record FieldHistory(
 
     /** Returns the history once a release with this layout has led. */
     public FieldHistory followedBy(RowLayout layout) {
-        Predicate<List<String>> isNullable =
-                path -> !Objects.requireNonNull(layout.fields().get(path)).isPrimitive();
-        return including(layout.shape(), List.of(), (path, field) -> ofField(Set.of(), isNullable.test(path)));
+        return including(layout.shape(), List.of(), (path, field) -> {
+            boolean isPrimitive =
+                    Objects.requireNonNull(layout.fields().get(path)).isPrimitive();
+            return new FieldHistory(new TreeMap<>(), new TreeSet<>(), /* isNullable= */ !isPrimitive, isPrimitive);
+        });
+    }
+
+    /** Returns this history under the names that a shape gives the fields. */
+    FieldHistory namedAsIn(RowShape shape) {
+        return including(shape, List.of(), (path, field) -> NONE);
     }
 
     /** @param news returns what the release adds for the field at a path, apart from its aliases */
@@ -107,7 +115,7 @@ public record FieldHistory(
             next.put(name, past.including(part, inner, news));
         });
         next.values().removeIf(NONE::equals);
-        return new FieldHistory(next, names, isNullable);
+        return new FieldHistory(next, names, isNullable, wasPrimitive);
     }
 
     /** Returns the name under which this history has a field that an object has renamed, or else null. */
@@ -131,7 +139,7 @@ public record FieldHistory(
         all.addAll(otherNames);
         all.addAll(news.names);
         all.removeAll(object.parts().keySet());
-        return new FieldHistory(parts, all, isNullable || news.isNullable);
+        return new FieldHistory(parts, all, isNullable || news.isNullable, wasPrimitive || news.wasPrimitive);
     }
 
     FieldHistory at(List<String> path) {

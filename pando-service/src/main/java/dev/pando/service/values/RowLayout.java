@@ -36,4 +36,17 @@ public record RowLayout(RowShape shape, Map<List<String>, Slot> fields) {
         });
         return found;
     }
+
+    /** Returns the names of the fields that could be null, and that no release before this one has made primitive. */
+    public Set<String> newPrimitivesAfter(FieldHistory past) {
+        FieldHistory history = past.namedAsIn(shape);
+        Set<String> found = new HashSet<>();
+        fields.forEach((path, slot) -> {
+            FieldHistory field = history.at(path);
+            if (slot.isPrimitive && field.isNullable() && !field.wasPrimitive()) {
+                found.add(slot.field.name());
+            }
+        });
+        return found;
+    }
 }

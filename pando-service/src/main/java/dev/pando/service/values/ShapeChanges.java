@@ -34,6 +34,13 @@ public final class ShapeChanges {
     private final Map<String, String> addedPaths = new TreeMap<>();
 
     public ShapeChanges(RowShape recorded, RowShape own) {
+        this(recorded, own, Set.of());
+    }
+
+    /** @param newPrimitives see {@link RowLayout#newPrimitivesAfter}. A shape does not show that change */
+    public ShapeChanges(RowShape recorded, RowShape own, Set<String> newPrimitives) {
+        newPrimitives.forEach(name -> requiredPaths.add("." + name));
+        suspectPaths.addAll(requiredPaths);
         compare("", recorded, own);
         droppedPaths.forEach(this::findMove);
     }
