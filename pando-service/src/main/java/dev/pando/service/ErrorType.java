@@ -56,7 +56,7 @@ final class ErrorType implements Declarations.Declared {
         this.type = type;
         this.constructor = constructorFromMessage(type);
         for (Property property : Property.allOf(mapper.constructType(type))) {
-            JsonType json = JsonType.of(property.type(), mapper);
+            JsonType json = JsonType.ofResult(property.type(), mapper);
             parts.put(property.name(), new Part(property, json, new RoundTrip(json, mapper)));
         }
     }

@@ -149,4 +149,19 @@ final class OutcomesTest {
                 .isNotEqualTo(checksum(overdrawn(2, "No.")));
         assertThat(checksum(new Outcome.Stored("{}"))).isEqualTo(checksum(new Outcome.Stored(null)));
     }
+
+    @SuppressWarnings("serial")
+    static final class UnknownRest extends RuntimeException {
+        final Optional<Long> missing = Optional.empty();
+    }
+
+    @Test
+    void emptyFieldOfAnotherReleasesErrorIsNotZero() {
+        Service other = Service.named("s").error("overdrawn", UnknownRest.class);
+        byte[] json = other.type()
+                .results()
+                .encode(other.declarations().failureOf(new UnknownRest()).orElseThrow());
+
+        assertThatThrownBy(() -> Bank.SERVICE.type().results().decode(json)).hasMessageContaining("null");
+    }
 }
