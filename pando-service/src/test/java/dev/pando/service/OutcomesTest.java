@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.pando.internal.evolution.ResultDigester;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.service.Bank.Receipt;
@@ -163,5 +166,21 @@ final class OutcomesTest {
                 .encode(other.declarations().failureOf(new UnknownRest()).orElseThrow());
 
         assertThatThrownBy(() -> Bank.SERVICE.type().results().decode(json)).hasMessageContaining("null");
+    }
+
+    static final class ChoiceParser extends KeyDeserializer {
+        @Override
+        public Choice deserializeKey(String text, DeserializationContext context) {
+            return new Choice(text.substring("Choice[name=".length(), text.length() - 1));
+        }
+    }
+
+    @JsonDeserialize(keyUsing = ChoiceParser.class)
+    record Choice(String name) {}
+
+    @Test
+    void recordMayBeAMapKeyIfTheApplicationParsesItsText() {
+        record Votes() implements Command<Map<Choice, Integer>> {}
+        assertReturned(new Votes(), Map.of(new Choice("tea"), 1));
     }
 }

@@ -1,10 +1,15 @@
 package dev.pando.service.values;
 
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
@@ -34,7 +39,10 @@ public final class MapKeys {
             JavaType type = open.remove();
             boolean isNew = visited.add(type);
             try {
-                if (isNew && type.isMapLikeType() && isGarbled(type.getKeyType(), serializers)) {
+                if (isNew
+                        && type.isMapLikeType()
+                        && isGarbled(type.getKeyType(), serializers)
+                        && !hasOwnParser(type.getKeyType(), json.mapper())) {
                     return type.getKeyType().getRawClass();
                 }
                 if (isNew) {
@@ -64,7 +72,9 @@ public final class MapKeys {
         if (writer instanceof BeanSerializerBase) {
             for (Iterator<PropertyWriter> all = writer.properties(); all.hasNext(); ) {
                 PropertyWriter property = all.next();
-                if (property.getAnnotation(JsonSerialize.class) == null) {
+                JsonDeserialize reading = property.getAnnotation(JsonDeserialize.class);
+                boolean parsesKeys = reading != null && reading.keyUsing() != KeyDeserializer.None.class;
+                if (property.getAnnotation(JsonSerialize.class) == null && !parsesKeys) {
                     parts.add(property.getType());
                 }
             }
@@ -78,6 +88,16 @@ public final class MapKeys {
         }
         JsonSerializer<?> writer = serializers.findKeySerializer(key, null);
         return writer instanceof StdKeySerializers.Default && !hasOwnText(type);
+    }
+
+    private static boolean hasOwnParser(JavaType key, ObjectMapper mapper) {
+        DeserializationContext context = ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                .createDummyInstance(mapper.getDeserializationConfig());
+        try {
+            return Types.isOfApplication(context.findKeyDeserializer(key, null));
+        } catch (JsonMappingException e) {
+            return false;
+        }
     }
 
     /** The compiler declares a record's generated method as final. */
