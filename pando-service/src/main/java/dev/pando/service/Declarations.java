@@ -167,7 +167,7 @@ final class Declarations {
 
     /** Returns the outcome for an exception whose class or superclass is a declared error, and otherwise empty. */
     Optional<Outcome> failureOf(Throwable thrown) {
-        return errorOf(thrown).map(error -> error.toOutcome(thrown));
+        return errorOf(thrown).map(error -> error.toReplayedOutcome(thrown));
     }
 
     /**
@@ -177,7 +177,7 @@ final class Declarations {
      */
     Optional<Outcome> exactFailureOf(Throwable thrown) {
         errorOf(thrown).ifPresent(error -> error.requireExact(thrown));
-        return failureOf(thrown);
+        return errorOf(thrown).map(error -> error.toOutcome(thrown));
     }
 
     private Optional<ErrorType> errorOf(Throwable thrown) {

@@ -10,6 +10,7 @@ import dev.pando.Queries;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
+import dev.pando.service.tools.Inexact;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.JsonService;
 import dev.pando.service.tools.KeyLookup;
@@ -127,6 +128,7 @@ record DeclaredJson(Service service) implements JsonService {
         /** Later commands may have changed a result on the heap since it was frozen. */
         private byte[] encode(String command, Outcome outcome) {
             if (outcome instanceof Outcome.Result result && result.frozen != null) {
+                Inexact.check(result.warning);
                 return OutcomeJson.ofEncodedResult(command, result.frozen);
             }
             return service.type().results().encode(outcome);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.RaftException;
 import dev.pando.service.tools.ExactJson;
+import dev.pando.service.tools.Inexact;
 import dev.pando.service.values.DateTimeSeconds;
 import dev.pando.service.values.JsonSchemas;
 import dev.pando.service.values.JsonType;
@@ -110,7 +111,14 @@ final class ErrorType implements Declarations.Declared {
     Outcome.Failure toOutcome(Throwable error) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         parts.forEach((field, part) -> fields.put(field, part.copyFrom(error)));
-        return new Outcome.Failure(name, fields, error.getMessage());
+        return new Outcome.Failure(name, fields, Inexact.escape(error.getMessage()));
+    }
+
+    /** Like {@link #toOutcome}, with a warning in place of the message if a field would arrive as another value. */
+    Outcome.Failure toReplayedOutcome(Throwable error) {
+        Outcome.Failure failure = toOutcome(error);
+        String warning = Inexact.warningOf(() -> requireExact(error));
+        return warning == null ? failure : new Outcome.Failure(name, failure.fields(), warning);
     }
 
     RuntimeException toException(Outcome.Failure failure) {
@@ -120,7 +128,9 @@ final class ErrorType implements Declarations.Declared {
             if (value instanceof Uncopied uncopied) {
                 throw MachineClient.undecodable(uncopied.reason());
             }
-            part.property().write(error, value == null ? part.property().absentValue() : value);
+            Object received =
+                    value == null ? part.property().absentValue() : part.json().copyForCaller(value);
+            part.property().write(error, received);
         });
         return error;
     }

@@ -9,6 +9,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Queries;
 import dev.pando.service.keys.RequestKey;
+import dev.pando.service.tools.Inexact;
 import dev.pando.service.tools.Reply;
 import dev.pando.service.values.Nulls;
 import java.time.Duration;
@@ -169,9 +170,11 @@ final class MachineClient implements ServiceClient {
             return valueOf(request, decode(stored));
         }
         if (outcome instanceof Outcome.Failure failure) {
+            Inexact.check(failure.message());
             throw exceptionOf(failure);
         }
         Outcome.Result result = (Outcome.Result) outcome;
+        Inexact.check(result.warning);
         if (result.frozen == null) {
             return result.value;
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.internal.evolution.EncodedEarly;
 import dev.pando.internal.evolution.EncodedResult;
+import dev.pando.service.tools.Inexact;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -27,14 +28,18 @@ sealed interface Outcome {
         /** See {@link Store#schemaChecksum}. Callers do not decode it. */
         final transient int schema;
 
+        /** See {@link Inexact}; null if the value arrives as it is. */
+        final transient @Nullable String warning;
+
         /** Set, on the state machine thread, if a request key has needed the encoding. */
         transient @Nullable EncodedResult encoded;
 
         Result(String name, @Nullable Object value, byte @Nullable [] frozen) {
-            this(name, value, frozen, 0);
+            this(name, value, frozen, 0, null);
         }
 
-        Result(String name, @Nullable Object value, byte @Nullable [] frozen, int schema) {
+        Result(String name, @Nullable Object value, byte @Nullable [] frozen, int schema, @Nullable String warning) {
+            this.warning = warning;
             this.schema = schema;
             this.name = name;
             this.value = value;
@@ -64,7 +69,11 @@ sealed interface Outcome {
         }
     }
 
-    /** A declared error that a handler has thrown. */
+    /**
+     * A declared error that a handler has thrown.
+     *
+     * @param message the error's message, or a warning of {@link Inexact}
+     */
     record Failure(
             String name,
             Map<String, @Nullable Object> fields,

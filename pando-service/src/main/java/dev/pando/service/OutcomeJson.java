@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.pando.Codec;
 import dev.pando.internal.limit.CallMemory;
 import dev.pando.json.JsonCodec;
+import dev.pando.service.tools.Inexact;
 import dev.pando.service.tools.Reply;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.MeteredOutput;
@@ -34,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * {"type":"@duplicate","value":null,"@uncompared":"{\"type\":\"place\",\"value\":{\"id\":7}}"}
  * }</pre>
  *
- * <p>Two parts may differ between correct members, and are not compared. The message of an error may depend on the
- * locale or the release. The first outcome of a duplicate has the fields of the release that stored it.
+ * <p>Some parts may differ between correct members, and are not compared. The message of an error may depend on the
+ * locale or the release. The first outcome of a duplicate has the fields of the release that stored it. Release 0.7
+ * writes no warning of {@link Inexact}.
  */
 final class OutcomeJson {
     private static final SerializedString TYPE = new SerializedString(Reply.TYPE);
@@ -116,6 +118,7 @@ final class OutcomeJson {
             writeType(result.name, out);
             RequestType request = (RequestType) Objects.requireNonNull(declarations.named(result.name));
             request.result().write(result.value, out);
+            writeUncompared(result.warning, out);
             if (result.schema != 0) {
                 out.writeNumberField("schema", result.schema);
             }
@@ -164,7 +167,8 @@ final class OutcomeJson {
         }
         Declarations.Declared declared = declarations.named(name);
         if (declared instanceof RequestType request) {
-            return new Outcome.Result(name, request.result().read(in), null);
+            Object value = request.result().read(in);
+            return new Outcome.Result(name, value, null, 0, readUncompared(in));
         }
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         if (declared instanceof ErrorType error) {

@@ -9,6 +9,7 @@ import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.service.CommandCodec.Keyed;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.keys.UsedKey;
+import dev.pando.service.tools.Inexact;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
@@ -81,7 +82,9 @@ abstract class ServiceMachine<W, V> extends QueryableService<V> {
         requireActiveVersion(type, command, context);
         Store.Work<W, Outcome> work = state -> {
             Object value = statsOf(type).time(() -> handlers.ofCommand(type).handle(state, command, context));
-            return new Outcome.Result(type.name(), value, type.result().freeze(value), schemaChecksum());
+            byte[] frozen = type.result().freeze(value);
+            String warning = Inexact.warningOf(() -> type.resultTrip().check(value));
+            return new Outcome.Result(type.name(), value, frozen, schemaChecksum(), warning);
         };
         try {
             return update(context, work);

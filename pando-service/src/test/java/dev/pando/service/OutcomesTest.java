@@ -7,17 +7,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import dev.pando.OutcomeUnknownException;
 import dev.pando.internal.evolution.ResultDigester;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.service.Bank.Receipt;
+import dev.pando.service.tools.Reply;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a caller receives, and what members compare. */
 final class OutcomesTest {
@@ -182,5 +187,71 @@ final class OutcomesTest {
     void recordMayBeAMapKeyIfTheApplicationParsesItsText() {
         record Votes() implements Command<Map<Choice, Integer>> {}
         assertReturned(new Votes(), Map.of(new Choice("tea"), 1));
+    }
+
+    static class Pet {
+        int age = 1;
+    }
+
+    static final class Dog extends Pet {
+        int tricks = 2;
+    }
+
+    @SuppressWarnings("serial")
+    static final class Lost extends RuntimeException {
+        final Pet pet;
+
+        Lost(String message, Pet pet) {
+            super(message);
+            this.pet = pet;
+        }
+    }
+
+    record Fetch(boolean isError) implements Command<Pet> {}
+
+    private static final Service PETS =
+            Service.named("s").command("fetch", Fetch.class).error("lost", Lost.class);
+
+    private Replica fetching(Pet pet, String message) {
+        return new Replica(
+                PETS.onHeap(Bank::new).onCommand(Fetch.class, (bank, fetch) -> {
+                    if (fetch.isError) {
+                        throw new Lost(message, pet);
+                    }
+                    return pet;
+                }),
+                directory);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replayedOutcomeThatWouldChangeFailsEachCallerAndKeepsItsChecksum(boolean isError) {
+        try (Replica replica = fetching(new Dog(), "Gone.")) {
+            ServiceClient client = replica.client(PETS).withKey("k");
+            Outcome outcome = replica.machine.apply(Replica.Context.at(0, 0), new Fetch(isError));
+            byte[] json = PETS.type().results().encode(outcome);
+            List<ThrowingCallable> firstAndDuplicateAndHttp = List.of(
+                    () -> client.submit(new Fetch(isError)),
+                    () -> client.submit(new Fetch(isError)),
+                    () -> Reply.of("fetch", json));
+
+            for (ThrowingCallable call : firstAndDuplicateAndHttp) {
+                assertThatThrownBy(call)
+                        .isInstanceOf(OutcomeUnknownException.class)
+                        .hasMessageContainingAll("was applied", "Dog");
+            }
+            Outcome unchecked = isError
+                    ? new Outcome.Failure("lost", Map.of("pet", new Pet()), "Gone.")
+                    : new Outcome.Result("fetch", new Dog(), null);
+            assertThat(checksum(PETS, outcome)).isEqualTo(checksum(PETS, unchecked));
+        }
+    }
+
+    @Test
+    void errorWhoseMessageLooksLikeAWarningStillArrives() {
+        try (Replica replica = fetching(new Pet(), "@inexact pet")) {
+            assertThatThrownBy(() -> replica.client(PETS).submit(new Fetch(true)))
+                    .isInstanceOf(Lost.class);
+        }
     }
 }

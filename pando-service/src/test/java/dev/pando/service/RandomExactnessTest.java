@@ -105,10 +105,12 @@ final class RandomExactnessTest {
                     .mapToObj(number -> new Subject(samples.get(number), number, classes))
                     .toList();
             Service service = declare(subjects);
-            try (Member member = implement(service, subjects)
-                    .register(Raft.options())
-                    .ephemeral()
-                    .start(":0")) {
+            try (Member member = start(service.onHeap(Bank::new), subjects)) {
+                for (Subject subject : subjects) {
+                    checkOutcomes(subject, service.of(member));
+                }
+            }
+            try (Member member = start(service.transactional(Tables.onHeap()), subjects)) {
                 for (Subject subject : subjects) {
                     checkJavaCalls(subject, service.of(member));
                     checkJsonCalls(subject, new DeclaredJson(service).on(member));
@@ -135,15 +137,15 @@ final class RandomExactnessTest {
         return service;
     }
 
-    private Handlers<?, ?> implement(Service service, List<Subject> subjects) throws ClassNotFoundException {
-        Handlers<?, ?> handlers = service.transactional(Tables.onHeap());
+    private Member start(Handlers<?, ?> empty, List<Subject> subjects) throws ClassNotFoundException {
+        Handlers<?, ?> handlers = empty;
         for (Subject subject : subjects) {
             handlers = handlers.onCommand(subject.<Command<Object>>type("Send"), (tx, it) -> receive(it))
                     .onQuery(subject.<Query<Object>>type("Ask"), (tx, it) -> receive(it))
                     .onCommand(subject.<Command<Object>>type("Fetch"), (tx, it) -> respond(subject, it))
                     .onQuery(subject.<Query<Object>>type("Look"), (tx, it) -> respond(subject, it));
         }
-        return handlers;
+        return handlers.register(Raft.options()).ephemeral().start(":0");
     }
 
     private Object receive(Object request) {
@@ -167,6 +169,10 @@ final class RandomExactnessTest {
         Query<Object> ask = subject.create("Ask", subject.value());
         check(subject, "a command", () -> receivedBy(() -> client.submit(send)));
         check(subject, "a query", () -> receivedBy(() -> client.read(ask)));
+        checkOutcomes(subject, client);
+    }
+
+    private static void checkOutcomes(Subject subject, ServiceClient client) throws Exception {
         check(subject, "a command's result", () -> client.submit(subject.<Command<Object>>create("Fetch", false)));
         check(subject, "a query's result", () -> client.read(subject.<Query<Object>>create("Look", false)));
         Command<Object> fetch = subject.create("Fetch", true);

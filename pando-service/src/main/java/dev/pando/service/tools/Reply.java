@@ -36,14 +36,16 @@ public record Reply(@Nullable String error, String message, byte[] outcome) {
 
     /**
      * @param request the declared name of the command or query
-     * @throws OutcomeUnknownException if the outcome is that of a duplicate whose first result was not kept
+     * @throws OutcomeUnknownException if the outcome is that of a duplicate whose first result was not kept, or
+     *     if it is {@link Inexact}
      */
     public static Reply of(String request, byte[] outcome) {
         String type = Objects.requireNonNullElse(textOf(TYPE, outcome), "");
+        String uncompared = textOf(UNCOMPARED, outcome);
+        Inexact.check(uncompared);
         if (type.equals(request)) {
             return new Reply(null, "", outcome);
         }
-        String uncompared = textOf(UNCOMPARED, outcome);
         if (!type.equals(DUPLICATE)) {
             return new Reply(type, Objects.requireNonNullElse(uncompared, ""), outcome);
         }

@@ -231,13 +231,22 @@ public final class JsonType {
 
     /** Returns an equal value that shares nothing mutable with the given one. */
     public @Nullable Object copy(@Nullable Object value) {
+        return copy(reader.withAttribute(EmptyOptionals.KEEPS_NULLS, true), value);
+    }
+
+    /** Returns a {@link #copy} as a remote caller decodes it, with an empty optional wherever the JSON omits one. */
+    public @Nullable Object copyForCaller(Object value) {
+        return copy(reader, value);
+    }
+
+    private @Nullable Object copy(ObjectReader chosen, @Nullable Object value) {
         if (isImmutable) {
             return value;
         }
         // Jackson cannot parse all text that it writes, and a failure here would halt the service.
         try (TokenBuffer tokens = new TokenBuffer(complete, /* hasNativeIds= */ false)) {
             write(value, tokens);
-            return reader.withAttribute(EmptyOptionals.KEEPS_NULLS, true).readValue(tokens.asParser());
+            return chosen.readValue(tokens.asParser());
         } catch (IOException e) {
             throw encodingFailed(e);
         }

@@ -1,0 +1,38 @@
+package dev.pando.service.tools;
+
+import dev.pando.OutcomeUnknownException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns a caller that a replayed command's result or error would arrive as another value. The command has already
+ * changed the state, so only its call can fail. The warning is the outcome's {@link Reply#UNCOMPARED} text, which keeps
+ * the checksum equal in all releases. Stateless.
+ */
+public final class Inexact {
+    private static final String PREFIX = "@inexact ";
+
+    private Inexact() {}
+
+    /** Runs a check, and returns the warning if it throws, or else null. */
+    public static @Nullable String warningOf(Runnable check) {
+        try {
+            check.run();
+            return null;
+        } catch (RuntimeException e) { // any failure that left this method would halt the service
+            return PREFIX + e.getMessage();
+        }
+    }
+
+    /** Returns an error's message in a form that is no warning. */
+    public static @Nullable String escape(@Nullable String message) {
+        return message != null && message.startsWith(PREFIX) ? " " + message : message;
+    }
+
+    /** @throws OutcomeUnknownException if an outcome's text is a warning */
+    public static void check(@Nullable String uncompared) {
+        if (uncompared != null && uncompared.startsWith(PREFIX)) {
+            throw new OutcomeUnknownException("The command was applied, but its outcome cannot be returned. "
+                    + uncompared.substring(PREFIX.length()));
+        }
+    }
+}
