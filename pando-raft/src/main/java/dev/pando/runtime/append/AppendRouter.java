@@ -342,6 +342,14 @@ public final class AppendRouter {
         }
     }
 
+    /** Like {@link #afterSideTasks}, for a leader that is about to close. No further delivery starts. */
+    public void endSideTasks(Runnable then) {
+        if (evaluations != null) {
+            evaluations.keepSideTasksEnded();
+        }
+        afterSideTasks(then);
+    }
+
     private void advanceEvaluations() {
         if (evaluations != null) {
             evaluations.advance();

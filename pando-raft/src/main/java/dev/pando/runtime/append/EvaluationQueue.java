@@ -123,6 +123,10 @@ final class EvaluationQueue {
         }
     }
 
+    void keepSideTasksEnded() {
+        transfers.keepSideTasksEnded();
+    }
+
     /** Returns the replicated time at which a batch is due without a command, or {@code Long.MAX_VALUE}. */
     long dueMs() {
         return admission.isAccepting() ? machines.earliestDueMs(admission::mayEvaluate) : Long.MAX_VALUE;
@@ -186,10 +190,11 @@ final class EvaluationQueue {
         if (batch != null && isEvaluated) {
             appendResults(batch);
         }
+        boolean areEffectsCommitted = node.appliedIndex() >= lastEffectIndex;
         if (batch == null) {
-            transfers.openIfSettled();
+            transfers.openIfSettled(areEffectsCommitted);
         }
-        if (node.appliedIndex() >= lastEffectIndex) {
+        if (areEffectsCommitted) {
             returning.batchCommitted();
         }
         boolean isDue = !lines.isEmpty() || dueMs() <= node.core().replicatedTimeMs();

@@ -13,6 +13,7 @@ final class TransferGate {
     private final int maxTicks;
     private final List<Runnable> transfers = new ArrayList<>();
     private int ticksLeft;
+    private boolean isClosing;
 
     TransferGate(EffectSource source, int maxTicks) {
         this.source = source;
@@ -35,9 +36,17 @@ final class TransferGate {
         }
     }
 
-    /** Called while no batch is in flight, so that the results of the settled tasks are in the log. */
-    void openIfSettled() {
-        if (!isWaiting()) {
+    /** Called when the member is about to close. */
+    void keepSideTasksEnded() {
+        isClosing = true;
+    }
+
+    /**
+     * Called while no batch is in flight, so that the results of the settled tasks are in the log. A transfer sends them
+     * to the next leader, but a member that closes without one must wait for their commit.
+     */
+    void openIfSettled(boolean areResultsCommitted) {
+        if (!isWaiting() || (isClosing && !areResultsCommitted)) {
             return;
         }
         boolean areSettled = source.windDownSideTasks();
@@ -57,12 +66,15 @@ final class TransferGate {
     private void open() {
         List<Runnable> ready = List.copyOf(transfers);
         transfers.clear();
-        source.resumeSideTasks();
+        if (!isClosing) {
+            source.resumeSideTasks();
+        }
         ready.forEach(Runnable::run);
     }
 
     /** Drops the transfers, because the leadership has ended. */
     void clear() {
         transfers.clear();
+        isClosing = false;
     }
 }

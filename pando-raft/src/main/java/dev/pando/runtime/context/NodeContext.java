@@ -110,6 +110,12 @@ public interface NodeContext {
      */
     void transferLeadership(@Nullable MemberId target, Consumer<Outcome> onOutcome);
 
+    /**
+     * Starts no more deliveries under this leadership, and runs a task after a brief wait for the running ones. The task
+     * does not run if the leadership ends meanwhile.
+     */
+    void endDeliveries(Runnable then);
+
     /** Appends to this leader's log. Returns the first entry's index, or 0 if the leader cannot accept entries now. */
     long propose(Proposal proposal);
 

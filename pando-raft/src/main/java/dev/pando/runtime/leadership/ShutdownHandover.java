@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers the leadership of a closing member (§3.10), so that the other members need not wait for an election
- * timeout. All its transfers together take at most one election timeout, and no time if no voter can take over. Runs on
- * the node's event loop.
+ * timeout. All its transfers together take at most one election timeout, and no time if no voter can take over. The
+ * leader then waits only for its deliveries. Runs on the node's event loop.
  */
 public final class ShutdownHandover {
     private final NodeContext node;
@@ -21,10 +21,17 @@ public final class ShutdownHandover {
     private final PeerConnections peers;
     private final ClusterHealth health;
     private int ticksLeft;
-    private boolean isTransferring;
+    private Phase phase = Phase.IDLE;
 
     /** What follows the transfer; null unless one has begun and not finished. */
     private @Nullable Runnable next;
+
+    private enum Phase {
+        IDLE,
+        TRANSFERRING,
+        /** No voter can take over, and the leader waits for its deliveries. */
+        ENDING_DELIVERIES
+    }
 
     public ShutdownHandover(
             NodeContext node, LeaderRequests leaderRequests, PeerConnections peers, ClusterHealth health) {
@@ -54,12 +61,31 @@ public final class ShutdownHandover {
     }
 
     private void proceed() {
-        MemberId successor = isTransferring ? node.core().transferTarget() : successor();
-        boolean isLost = successor != null && !peers.isOpen(successor);
-        if (isLost || ticksLeft <= 0 || (successor == null && !isTransferring)) {
+        switch (phase) {
+            case IDLE -> start();
+            case TRANSFERRING -> {
+                MemberId successor = node.core().transferTarget();
+                if (successor != null && !peers.isOpen(successor)) {
+                    finish();
+                }
+            }
+            case ENDING_DELIVERIES -> {
+                if (!node.isLeader()) {
+                    finish();
+                }
+            }
+        }
+    }
+
+    private void start() {
+        MemberId successor = successor();
+        if (ticksLeft <= 0 || !node.isLeader()) {
             finish();
-        } else if (!isTransferring) {
-            isTransferring = true;
+        } else if (successor == null) {
+            phase = Phase.ENDING_DELIVERIES;
+            node.endDeliveries(this::finish);
+        } else {
+            phase = Phase.TRANSFERRING;
             Packet.Transfer request = new Packet.Transfer(node.nextRequestId(), successor, false);
             leaderRequests.handle(request, response -> finish()); // whether or not it succeeded
         }
@@ -68,7 +94,7 @@ public final class ShutdownHandover {
     private void finish() {
         Runnable then = next;
         next = null;
-        isTransferring = false;
+        phase = Phase.IDLE;
         if (then != null) {
             then.run();
         }

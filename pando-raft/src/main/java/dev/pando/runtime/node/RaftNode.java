@@ -337,6 +337,11 @@ public final class RaftNode implements NodeContext {
         components().appends.afterSideTasks(() -> request(id -> new Event.Transfer(id, target), onOutcome));
     }
 
+    @Override
+    public void endDeliveries(Runnable then) {
+        components().appends.endSideTasks(then);
+    }
+
     /** Whether a {@link #request} waits for its outcome. */
     boolean hasPendingRequests() {
         return !outcomeHandlers.isEmpty();
