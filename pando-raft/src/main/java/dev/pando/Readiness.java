@@ -40,7 +40,7 @@ public record Readiness(State state, String reason) {
             case RESTORING -> "This member is restoring its state machines.";
             case CATCHING_UP -> "This member is catching up, or no other voter has confirmed its replayed results.";
             case STUCK -> "A call into a state machine does not return, or its store stalls its writes.";
-            case INCOMPATIBLE -> "This release cannot use the stored rows.";
+            case INCOMPATIBLE -> "This release does not fit the stored rows or the waiting work.";
         };
     }
 

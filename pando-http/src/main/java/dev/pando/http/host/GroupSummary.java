@@ -56,7 +56,7 @@ record GroupSummary(
             return "A state machine has halted. " + StatusJson.WITHHELD;
         }
         if (readiness.state() == Readiness.State.INCOMPATIBLE && !mayRead) {
-            return "This release cannot use the stored rows. " + StatusJson.WITHHELD;
+            return readiness.summary() + " " + StatusJson.WITHHELD;
         }
         if (readiness.isReady() && !status.alarms().isEmpty()) {
             return "An alarm stands, because results have differed between the replicas. The group's status has the"

@@ -9,6 +9,7 @@ import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Member;
 import dev.pando.Peer;
+import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
@@ -49,6 +50,7 @@ public final class StatusJson {
         node.put("protocolLevel", status.protocolLevel());
         members(node, status);
         node.put("obstacle", status.obstacle());
+        node.put("notReady", whyNotReady(member.readiness(), rights));
         ArrayNode alarms = node.putArray("alarms");
         status.alarms().forEach(alarm -> alarms.add(alarm(alarm, member, rights)));
         addFailures(node, status, rights);
@@ -74,6 +76,14 @@ public final class StatusJson {
         }
         member.options().flatMap(JoinFlags::of).ifPresent(flags -> flags.forEach(node.putArray("joinFlags")::add));
         return node;
+    }
+
+    /** The reason can quote a command or a row. */
+    private static String whyNotReady(Readiness readiness, Rights rights) {
+        if (readiness.isReady()) {
+            return "";
+        }
+        return rights.hasOnWholeGroup(AccessRole.READ) ? readiness.reason() : readiness.summary() + " " + WITHHELD;
     }
 
     private static void addFailures(ObjectNode node, Status status, Rights rights) {

@@ -14,7 +14,6 @@ import dev.pando.runtime.metrics.CatchUpTracker;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.statemachine.StateMachineRunner;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -208,10 +207,10 @@ final class ReadinessCheck {
         if (incompatibility != null) {
             return incompatibility;
         }
-        Readiness strandedWork =
+        Readiness pendingCheck =
                 machines == null ? null : machines.waitingWork().problem();
-        if (strandedWork != null) {
-            return strandedWork;
+        if (pendingCheck != null) {
+            return pendingCheck;
         }
         return isReplaying() && !isLastResort(seen) ? UNCONFIRMED : Readiness.READY;
     }
@@ -263,7 +262,9 @@ final class ReadinessCheck {
             return new Readiness(
                     Readiness.State.NO_QUORUM, "This member cannot reach the leader, " + leader.brief() + ".");
         }
-        return Objects.requireNonNullElse(health.stuck(), Readiness.READY);
+        Readiness stuck = health.stuck();
+        boolean isLeftToCaller = stuck == null || stuck.state() == Readiness.State.INCOMPATIBLE;
+        return isLeftToCaller ? Readiness.READY : stuck; // the caller's own check of an incompatibility is current
     }
 
     /**

@@ -124,7 +124,12 @@ public final class StuckMonitor implements MachineHealth.Stuck {
 
     /** Returns a problem if the application's release does not fit a service's data; otherwise null. Called by any thread. */
     public @Nullable Readiness incompatibility() {
-        return Incompatibilities.first(machines, Evaluator::objection);
+        Readiness objection = Incompatibilities.first(machines, Evaluator::objection);
+        if (objection != null) {
+            return objection;
+        }
+        Readiness waitingWork = runner.waitingWork().problem();
+        return isIncompatible(waitingWork) ? waitingWork : null;
     }
 
     @Override

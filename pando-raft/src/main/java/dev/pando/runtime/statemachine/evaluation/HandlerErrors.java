@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.slf4j.event.Level;
 
 /** Logs the errors of handlers, and publishes those that have no caller. Runs on the state machine loop. */
@@ -59,19 +60,27 @@ final class HandlerErrors {
     void report(int machine, Failure.Kind kind, String summary, Throwable cause) {
         remove(machine, kind);
         ongoing.add(new Ongoing(machine, kind, summary, cause));
-        published.report(kind, summary, cause);
+        publish(kind);
         log(summary, cause);
     }
 
     void clear(int machine, Failure.Kind kind) {
         boolean wasFailing = remove(machine, kind);
         if (wasFailing) {
-            ongoing.stream()
-                    .filter(other -> other.kind == kind)
-                    .findFirst()
-                    .ifPresentOrElse(
-                            other -> published.report(kind, other.summary, other.cause), () -> published.clear(kind));
+            publish(kind);
         }
+    }
+
+    /** Publishes the summaries of all state machines, and the latest cause. */
+    private void publish(Failure.Kind kind) {
+        List<Ongoing> failures =
+                ongoing.stream().filter(failure -> failure.kind == kind).toList();
+        if (failures.isEmpty()) {
+            published.clear(kind);
+            return;
+        }
+        String summaries = failures.stream().map(Ongoing::summary).collect(Collectors.joining(" "));
+        published.report(kind, summaries, failures.getLast().cause);
     }
 
     private boolean remove(int machine, Failure.Kind kind) {
