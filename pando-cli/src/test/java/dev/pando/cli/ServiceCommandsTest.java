@@ -12,6 +12,7 @@ import dev.pando.RaftOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.service.Command;
+import dev.pando.service.Outbox;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
 import dev.pando.service.Table;
@@ -23,6 +24,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,10 +142,34 @@ final class ServiceCommandsTest {
                         "timer/first  vote  2999-01-01T00:00:00Z  {'choice':'tea','count':1}",
                         "timer/second  reset  2999-01-02T00:00:00Z  {}");
         assertThat(output("agenda", "poll", "retry", "--json")).isEqualTo("{'retried':true}");
-        assertThat(output("agenda", "poll", "drop", "--named", "vote")).isEqualTo("dropped 1");
+        assertThat(output("agenda", "poll", "drop", "--outbox", "vote")).isEqualTo("dropped 0");
+        assertThat(output("agenda", "poll", "drop", "--command", "vote")).isEqualTo("dropped 1");
         assertThat(run("agenda", "poll", "drop", "timer/first", "timer/second")).isOne();
         assertThat(cli.err()).contains("1 of the keys");
         assertThat(output("agenda", "poll")).isEmpty();
+    }
+
+    @Test
+    void droppingAnOrderedOutboxDeliversNoneOfItsMessages() {
+        Outbox<Integer> outbox = Outbox.of("ledger", Integer.class).strictlyOrdered();
+        Service ledger = Service.named("ledger").command("reset", Reset.class);
+        Set<Integer> attempted = ConcurrentHashMap.newKeySet();
+        RaftOptions options = ledger.transactional(Tables.onHeap())
+                .onVoidCommand(
+                        Reset.class, (tx, reset) -> IntStream.range(0, 350).forEach(i -> tx.send(outbox, i)))
+                .onOutbox(outbox, (id, number) -> {
+                    attempted.add(number);
+                    if (number == 0) {
+                        throw new IOException("It is down.");
+                    }
+                })
+                .register(Raft.options());
+        member.close();
+        member = options.ephemeral().start("127.0.0.1:0");
+        ledger.of(member).submit(new Reset());
+
+        assertThat(output("agenda", "ledger", "drop", "--outbox", "ledger")).isEqualTo("dropped 350");
+        assertThat(attempted).isSubsetOf(0);
     }
 
     @Test

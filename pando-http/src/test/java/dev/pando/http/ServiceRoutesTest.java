@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Calls a {@link Bank} over HTTP. The JSON in this class has single quotes in place of double ones. */
 @Tag("real-clock")
@@ -61,6 +63,31 @@ final class ServiceRoutesTest {
     }
 
     record Remind(String who) implements Command<Void> {}
+
+    @Test
+    void statusSaysWhyAReleaseThatLacksAScheduledCommandIsNotReady(@TempDir Path data) {
+        Service reminders = Service.named("reminders").command("remind", Remind.class);
+        RaftOptions first = reminders
+                .transactional(Tables.onHeap())
+                .onVoidCommand(Remind.class, (tx, it) -> tx.schedule(it.who(), Instant.MAX, it))
+                .register(Raft.options());
+        try (Member other = first.dataDir(data).start(":0")) {
+            reminders.of(other).submit(new Remind("ann"));
+        }
+
+        Service renamed = Service.named("reminders").command("nudge", Remind.class);
+        RaftOptions second = renamed.transactional(Tables.onHeap())
+                .onVoidCommand(Remind.class, (tx, it) -> {})
+                .register(Raft.options());
+        try (Member other = second.dataDir(data).resume(":0");
+                HttpServer served = HttpServer.start(other, ":0", renamed)) {
+            Client admin = new Client(served);
+            renamed.of(other).submit(new Remind("bo"));
+            renamed.of(other).submit(new Remind("cy")); // follows the check of the waiting work
+
+            assertThat(admin.get("/status").json().path("notReady").asText()).contains("--command remind");
+        }
+    }
 
     @Test
     void agendaIsListedRetriedAndDropped() {

@@ -155,7 +155,7 @@ record DeclaredJson(Service service) implements JsonService {
         }
 
         @Override
-        public CompletableFuture<Boolean> submit(BuiltIn command) {
+        public CompletableFuture<Integer> submit(BuiltIn command) {
             LockWaits waits = new LockWaits(service, machine, queries);
             return Futures.convert(
                     () -> waits.submitInAnyOrder(new CommandCodec.OfTool(command)),

@@ -15,13 +15,20 @@ final class DeliveryPlan {
     private static final long FIRST_BACKOFF_MS = 1_000;
     private static final long MAX_BACKOFF_MS = 60_000;
     private static final long NEVER = StateMachine.NO_DEADLINE;
+    private static final long UNDECIDED = -1;
 
     private final Outbox<?> outbox;
+
+    /** The replicated time until which a former leader may still deliver. The first choice of a term decides it. */
+    private long startAtMs = UNDECIDED;
 
     private boolean mayHaveNew = true;
 
     /** The number after which the running pass continues. */
     private long passNumber;
+
+    /** The number at which the running pass ends. Messages that fail later wait for the next pass. */
+    private long passEndNumber;
 
     /** When the next pass begins, in replicated time. It has passed while one runs, and is never without failures. */
     private long passAtMs;
@@ -35,7 +42,13 @@ final class DeliveryPlan {
         this.outbox = outbox;
     }
 
-    void onSent() {
+    void onNewTerm() {
+        startAtMs = UNDECIDED;
+        restart();
+    }
+
+    /** Called when a message was sent or dropped. */
+    void onChanged() {
         mayHaveNew = true;
     }
 
@@ -74,11 +87,17 @@ final class DeliveryPlan {
 
     /** Returns the replicated time from which {@link #choose} may find a message. */
     long dueMs() {
-        return mayHaveNew ? 0 : passAtMs;
+        return Math.max(startAtMs, mayHaveNew ? 0 : passAtMs);
     }
 
     /** @param limit the most new messages, and the most retries */
     List<Waiting> choose(StoredOutboxes stored, int limit, long nowMs) {
+        if (startAtMs == UNDECIDED) {
+            startAtMs = stored.hasMessages(outbox.name) ? nowMs + DeliveryLease.DURATION_MS : 0;
+        }
+        if (nowMs < startAtMs) {
+            return List.of();
+        }
         failedThrough = stored.failedThrough(outbox.name);
         boolean hasFailed = failedThrough > 0
                 && !stored.waiting(outbox.name, 0, failedThrough, 1).isEmpty();
@@ -107,7 +126,10 @@ final class DeliveryPlan {
     }
 
     private List<Waiting> continuePass(StoredOutboxes stored, int limit, long nowMs) {
-        List<Waiting> retries = stored.waiting(outbox.name, passNumber, failedThrough, limit);
+        if (passNumber == 0) {
+            passEndNumber = failedThrough;
+        }
+        List<Waiting> retries = stored.waiting(outbox.name, passNumber, passEndNumber, limit);
         if (retries.isEmpty()) {
             backOff(nowMs);
         }

@@ -13,23 +13,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers some committed messages of an outbox in order, on a thread of its own. It is cancelled when the leadership
- * ends. A leader that has lost contact learns that late, so the round also stops once no batch confirms it. Thread-safe.
+ * ends, and stops when the {@link DeliveryLease} expires. Thread-safe.
  */
 final class DeliveryRound implements SideTask {
-    private static final long CONFIRMED_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /** A round ends once its failed retries have taken this long, so that new messages need not wait for them all. */
     private static final long MAX_FAILED_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final OutboxRoute<?> route;
     private final List<Waiting> messages;
+    private final DeliveryLease lease;
     private final LongSupplier clock;
     private final Queue<Attempted> attempted = new ConcurrentLinkedQueue<>();
 
     /** The numbers of the messages that an operator has dropped. Guarded by this. */
     private final Set<Long> dropped = new HashSet<>();
 
-    private volatile long confirmedNanos;
     private volatile boolean isDone;
     private volatile boolean isSettled;
 
@@ -52,15 +50,11 @@ final class DeliveryRound implements SideTask {
     /** An attempt that has not ended. */
     record Running(Waiting message, Thread thread, long startNanos) {}
 
-    DeliveryRound(OutboxRoute<?> route, List<Waiting> messages, LongSupplier clock) {
+    DeliveryRound(OutboxRoute<?> route, List<Waiting> messages, DeliveryLease lease, LongSupplier clock) {
         this.route = route;
         this.messages = messages;
+        this.lease = lease;
         this.clock = clock;
-        confirm();
-    }
-
-    void confirm() {
-        confirmedNanos = clock.getAsLong();
     }
 
     @Override
@@ -94,8 +88,8 @@ final class DeliveryRound implements SideTask {
     /** Returns null if the round must end. The next round has the remaining messages. */
     private synchronized @Nullable Running begin(Waiting message) {
         long nowNanos = clock.getAsLong();
-        boolean isConfirmed = nowNanos - confirmedNanos < CONFIRMED_NANOS;
-        if (order == Order.CONTINUE && isConfirmed && !dropped.contains(message.number())) {
+        boolean isAllowed = lease.isValid(nowNanos) || message.equals(messages.getFirst());
+        if (order == Order.CONTINUE && isAllowed && !dropped.contains(message.number())) {
             running = new Running(message, Thread.currentThread(), nowNanos);
         }
         return running;
@@ -105,8 +99,8 @@ final class DeliveryRound implements SideTask {
         try {
             route.deliver(message);
             return null;
-        } catch (Exception | Error e) {
-            return e;
+        } catch (Throwable thrown) {
+            return thrown;
         }
     }
 
@@ -132,10 +126,12 @@ final class DeliveryRound implements SideTask {
         return isDone;
     }
 
-    /** Keeps the round from starting a message, and returns whether that message's attempt is already running. */
-    synchronized boolean drop(long number) {
+    /** Keeps the round from starting a message, or abandons that message's attempt. */
+    synchronized void drop(long number) {
         dropped.add(number);
-        return running != null && running.message.number() == number;
+        if (running != null && running.message.number() == number) {
+            abandon();
+        }
     }
 
     @Override
@@ -151,6 +147,16 @@ final class DeliveryRound implements SideTask {
         if (running != null) {
             running.thread.interrupt();
         }
+    }
+
+    /** Ends the round without waiting for its attempt, which may ignore its interrupt. That attempt counts as failed. */
+    synchronized void abandon() {
+        cancel();
+        if (running != null && !dropped.contains(running.message.number())) {
+            attempted.add(new Attempted(running.message, new InterruptedException("An operator has given it up.")));
+        }
+        running = null;
+        isDone = true;
     }
 
     void settle() {

@@ -167,7 +167,8 @@ public final class Handlers<W, V> {
 
     /**
      * Like {@link #every}, for a job that runs once a day at a local time. If daylight saving skips that time, the job runs
-     * as much later as the clocks were set forward. If the time occurs twice, the job runs at the first.
+     * as much later as the clocks were set forward. If the time occurs twice, the job runs at the first. After an outage, the
+     * job makes up for its last missed run, unless today's run is nearer.
      *
      * @since 0.8
      */

@@ -22,6 +22,7 @@ final class LeaderAgenda<W, V> {
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
     private final OngoingFailures failures = new OngoingFailures(Failure.Kind.OUTBOX);
+    private final DeliveryLease lease = new DeliveryLease();
     private final List<OutboxPump<W, V>> pumps;
 
     /** Whether the next batch must look for messages in outboxes that this release lacks. */
@@ -33,11 +34,12 @@ final class LeaderAgenda<W, V> {
         this.timeoutNanos = timeoutNanos;
         this.schedules = new Schedules<>(handlers, store);
         this.pumps = handlers.outboxes().stream()
-                .map(route -> new OutboxPump<>(route, handlers.service(), store, timeoutNanos, failures))
+                .map(route -> new OutboxPump<>(route, handlers.service(), store, timeoutNanos, failures, lease))
                 .toList();
     }
 
-    void onNewTerm() {
+    void onNewTerm(TransactionBatch first) {
+        lease.onNewTerm(first.startNanos);
         schedules.onNewTerm();
         failures.reset();
         pumps.forEach(OutboxPump::onNewTerm);
@@ -46,12 +48,17 @@ final class LeaderAgenda<W, V> {
 
     /** Must precede the batch's handlers, whose messages are not committed. */
     void beginBatch(TransactionBatch batch) {
+        lease.beginBatch();
         schedules.beginBatch(batch.leader.dateMs());
         if (mustFindStranded) {
             mustFindStranded = false;
             reportStranded(batch);
         }
         pumps.forEach(pump -> pump.beginBatch(batch));
+    }
+
+    void endBatch(TransactionBatch batch) {
+        lease.endBatch(batch);
     }
 
     /** Another release may have sent such messages after this member had become ready. */
@@ -132,6 +139,11 @@ final class LeaderAgenda<W, V> {
         private UUID randomId() {
             long high = (run.random().nextLong() & ~0xf000L) | 0x4000L;
             return new UUID(high, (run.random().nextLong() >>> 2) | Long.MIN_VALUE);
+        }
+
+        @Override
+        public long dueMsOf(String id, long timeMs) {
+            return schedules.dueMsOf(run, id, timeMs);
         }
 
         @Override

@@ -4,12 +4,16 @@ import dev.pando.Status.Failure;
 import dev.pando.service.effects.TransactionBatch;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * Lets several sources share one kind of failure in the status. That failure ends only when all of them have recovered.
  * Used on the state machine thread.
  */
 final class OngoingFailures {
+    private static final int MAX_OTHERS = 10;
+
     private final Failure.Kind kind;
     private final Map<Object, Report> bySource = new LinkedHashMap<>();
 
@@ -25,7 +29,20 @@ final class OngoingFailures {
 
     void report(Object source, TransactionBatch batch, String summary, Throwable cause) {
         bySource.put(source, new Report(summary, cause));
-        batch.leader.reportFailure(kind, summary, cause);
+        publish(source, batch);
+    }
+
+    /** The status has the cause of one source, and the summaries of some others. */
+    private void publish(Object source, TransactionBatch batch) {
+        Report shown = Objects.requireNonNull(bySource.get(source));
+        String others = bySource.values().stream()
+                .map(Report::summary)
+                .filter(summary -> !summary.equals(shown.summary))
+                .distinct()
+                .limit(MAX_OTHERS)
+                .map(summary -> summary + " ")
+                .collect(Collectors.joining());
+        batch.leader.reportFailure(kind, others + shown.summary, shown.cause);
     }
 
     /** Forgets all sources. The status of a former leader is already clear. */
@@ -38,8 +55,7 @@ final class OngoingFailures {
         if (bySource.isEmpty()) {
             batch.leader.clearFailure(kind);
         } else {
-            Report other = bySource.values().iterator().next();
-            batch.leader.reportFailure(kind, other.summary, other.cause);
+            publish(bySource.keySet().iterator().next(), batch);
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.store.EffectStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class OutboxPump<W, V> {
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
     private final OngoingFailures failures;
+    private final DeliveryLease lease;
     private final DeliveryPlan plan;
 
     /** The attempts that have ended, and that the store does not show yet. */
@@ -59,8 +61,10 @@ final class OutboxPump<W, V> {
             Service service,
             EffectStore<W, V> store,
             long timeoutNanos,
-            OngoingFailures failures) {
+            OngoingFailures failures,
+            DeliveryLease lease) {
         this.failures = failures;
+        this.lease = lease;
         this.route = route;
         this.name = route.outbox().name;
         this.service = service;
@@ -74,13 +78,13 @@ final class OutboxPump<W, V> {
     }
 
     void onSent() {
-        plan.onSent();
+        plan.onChanged();
     }
 
     /** Another leader may have sent or removed messages since the last term, and the status has been cleared. */
     void onNewTerm() {
         stop();
-        plan.restart();
+        plan.onNewTerm();
         hanging = null;
     }
 
@@ -92,25 +96,19 @@ final class OutboxPump<W, V> {
 
     /** Retries the failed messages without a back-off, and gives up an attempt that hangs. */
     void retryNow() {
-        if (hanging != null) {
-            abandonRound();
+        if (hanging != null && round != null) {
+            round.abandon();
         }
         plan.restart();
     }
 
     /** Called when an operator has removed a message. */
     void onDropped(long number) {
-        boolean isRunning = round != null && round.drop(number);
-        if (isRunning) {
-            abandonRound();
+        DeliveryRound current = round;
+        if (current != null) {
+            current.drop(number);
         }
-        plan.restart();
-    }
-
-    /** The attempt may ignore its interrupt, so the next round does not wait for it. */
-    private void abandonRound() {
-        stop();
-        endRound();
+        plan.onChanged();
     }
 
     private void endRound() {
@@ -147,7 +145,6 @@ final class OutboxPump<W, V> {
         if (running == null) {
             return;
         }
-        running.confirm();
         pollMs = Math.min(2 * pollMs, MAX_POLL_MS);
         DeliveryRound.Attempted lastFailed = null;
         for (DeliveryRound.Attempted ended = running.poll(); ended != null; ended = running.poll()) {
@@ -161,8 +158,9 @@ final class OutboxPump<W, V> {
             }
         }
         if (lastFailed != null) {
-            String message = "The message " + lastFailed.message().id() + " failed with " + lastFailed.failure();
-            reportFailure(batch, new IllegalStateException(message, lastFailed.failure()));
+            Throwable cause = Objects.requireNonNull(lastFailed.failure());
+            String message = "The message " + lastFailed.message().id() + " failed with " + Causes.describe(cause);
+            reportFailure(batch, new IllegalStateException(message, cause));
         }
     }
 
@@ -239,7 +237,13 @@ final class OutboxPump<W, V> {
         if (messages.isEmpty()) {
             return;
         }
-        DeliveryRound next = new DeliveryRound(route, messages, batch.leader::nanoTime);
+        if (!lease.allowsRound(batch.leader.nanoTime())) {
+            lease.renew(batch);
+            isHeldUp = true;
+            pollMs = MIN_POLL_MS;
+            return;
+        }
+        DeliveryRound next = new DeliveryRound(route, messages, lease, batch.leader::nanoTime);
         boolean hasStarted = batch.leader.runAside(next);
         round = hasStarted ? next : null;
         isHeldUp = !hasStarted;

@@ -9,8 +9,11 @@ import java.time.ZonedDateTime;
 
 /** The times at which a repeating job runs, in milliseconds since the epoch. Immutable. */
 sealed interface Recurrence {
-    /** Returns the first run after a time. */
-    long firstAfter(long timeMs);
+    /** Returns what a job stores when it runs at a time, or is first declared then. */
+    long markOf(long timeMs);
+
+    /** Returns when the run after a {@linkplain #markOf mark} is due. That may be in the past. */
+    long nextRun(long markMs, long nowMs);
 
     /** Returns the usual time between two runs. */
     long intervalMs();
@@ -18,22 +21,52 @@ sealed interface Recurrence {
     /** Each multiple of an interval. */
     record Every(long intervalMs) implements Recurrence {
         @Override
-        public long firstAfter(long timeMs) {
-            return (timeMs / intervalMs + 1) * intervalMs;
+        public long markOf(long timeMs) {
+            return timeMs;
+        }
+
+        @Override
+        public long nextRun(long markMs, long nowMs) {
+            return (markMs / intervalMs + 1) * intervalMs;
         }
     }
 
     /** Once on each date. A time that the zone skips moves by the length of the gap, and a repeated one counts once. */
     record Daily(LocalTime time, ZoneId zone) implements Recurrence {
         @Override
-        public long firstAfter(long timeMs) {
-            // A gap may have moved the previous date's run past midnight.
-            LocalDate date =
-                    LocalDate.ofInstant(Instant.ofEpochMilli(timeMs), zone).minusDays(1);
-            while (runOn(date) <= timeMs) {
-                date = date.plusDays(1);
+        public long markOf(long timeMs) {
+            return runOn(dateOfLastRun(timeMs));
+        }
+
+        /** After an outage, the job makes up for its last missed run, unless today's run is nearer. */
+        @Override
+        public long nextRun(long markMs, long nowMs) {
+            long nextMs = runOn(dateOfMark(markMs).plusDays(1));
+            if (nextMs > nowMs) {
+                return nextMs;
             }
-            return runOn(date);
+            long missedMs = markOf(nowMs);
+            long todaysMs = runOn(dateOf(nowMs));
+            return Math.abs(todaysMs - nowMs) < nowMs - missedMs ? todaysMs : missedMs;
+        }
+
+        /** The mark may come from a release with another time of day. */
+        private LocalDate dateOfMark(long markMs) {
+            LocalDate date = dateOfLastRun(markMs);
+            return runOn(date) == markMs ? date : dateOf(markMs);
+        }
+
+        /** A gap may move a date's run past midnight. */
+        private LocalDate dateOfLastRun(long timeMs) {
+            LocalDate date = dateOf(timeMs).plusDays(1);
+            while (runOn(date) > timeMs) {
+                date = date.minusDays(1);
+            }
+            return date;
+        }
+
+        private LocalDate dateOf(long timeMs) {
+            return LocalDate.ofInstant(Instant.ofEpochMilli(timeMs), zone);
         }
 
         private long runOn(LocalDate date) {

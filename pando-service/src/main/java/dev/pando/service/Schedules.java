@@ -8,11 +8,13 @@ import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.store.EffectStore;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +42,11 @@ final class Schedules<W, V> implements Deadlines<W, V> {
     /** The leader's time at the start of the batch. */
     private long dateMs;
 
-    /** The last command or job that has run in this term; null if none has. */
-    private StoredAgenda.@Nullable Due handled;
+    /** The last command or job that has begun to run in this term; null if none has. */
+    private @Nullable Running running;
+
+    /** The ids of the commands that a scheduled one has scheduled for its own time or earlier, and that have not run. */
+    private final Set<String> backdated = new HashSet<>();
 
     /** The highest position that has run since the last search from the start; empty if none has. */
     private String passedPosition = "";
@@ -57,6 +62,8 @@ final class Schedules<W, V> implements Deadlines<W, V> {
 
     record Job(String id, Recurrence times, Command<?> command) {}
 
+    private record Running(CommandContext context, long timeMs, boolean wasBackdated) {}
+
     Schedules(Handlers<W, V> handlers, EffectStore<W, V> store) {
         this.handlers = handlers;
         this.service = handlers.service();
@@ -66,12 +73,29 @@ final class Schedules<W, V> implements Deadlines<W, V> {
     void onNewTerm() {
         mayHaveAny = true;
         isUsedInTerm = false;
-        handled = null;
+        running = null;
+        backdated.clear();
         wrongClockSeenMs.clear();
     }
 
     void beginBatch(long leaderDateMs) {
         dateMs = leaderDateMs;
+    }
+
+    /**
+     * Returns the time by which a new command is ordered. Commands that keep scheduling each other in the past would
+     * always be first, so the second one of such a chain waits behind those that are due already.
+     */
+    long dueMsOf(CommandContext scheduler, String id, long timeMs) {
+        backdated.remove(id);
+        if (running == null || !running.context.equals(scheduler) || timeMs > running.timeMs) {
+            return timeMs;
+        }
+        if (running.wasBackdated) {
+            return Math.max(timeMs, dateMs);
+        }
+        backdated.add(id);
+        return timeMs;
     }
 
     void onScheduled(StoredAgenda.Due due) {
@@ -121,8 +145,10 @@ final class Schedules<W, V> implements Deadlines<W, V> {
         if (first.isEmpty() && after == null && !isUsedInTerm) {
             mayHaveAny = false;
         }
-        return first.map(due -> yieldIfRepeated(due, after, agenda))
-                .map(due -> new Due(due.timeMs(), due.position().getBytes(UTF_8)))
+        if (first.isEmpty() || first.get().timeMs() > dateMs) {
+            backdated.clear(); // the remaining ones were cancelled, or have failed
+        }
+        return first.map(due -> new Due(due.timeMs(), due.position().getBytes(UTF_8)))
                 .orElse(Due.NEVER);
     }
 
@@ -140,21 +166,10 @@ final class Schedules<W, V> implements Deadlines<W, V> {
         return Stream.concat(Stream.ofNullable(agenda.dueAfter(position)), jobs).min(BY_POSITION);
     }
 
-    /** A command that keeps scheduling itself for a past time would always be first, so it takes turns with the others. */
-    private StoredAgenda.Due yieldIfRepeated(StoredAgenda.Due first, @Nullable String after, StoredAgenda agenda) {
-        if (handled == null || !first.id().equals(handled.id()) || first.timeMs() > handled.timeMs()) {
-            return first;
-        }
-        String position = after != null && after.compareTo(first.position()) > 0 ? after : first.position();
-        return firstAfter(position, agenda)
-                .filter(other -> other.timeMs() <= dateMs)
-                .orElse(first);
-    }
-
     /** A new job is due at once, but only to note the time from which it counts. */
     private StoredAgenda.Due dueOf(Job job, StoredAgenda agenda) {
         OptionalLong lastMs = agenda.lastRunMs(job.id);
-        long dueMs = lastMs.isEmpty() ? 0 : job.times.firstAfter(startOfWait(job, lastMs.getAsLong()));
+        long dueMs = lastMs.isEmpty() ? 0 : job.times.nextRun(startOfWait(job, lastMs.getAsLong()), dateMs);
         return StoredAgenda.Due.of(dueMs, JOB + job.id);
     }
 
@@ -167,7 +182,8 @@ final class Schedules<W, V> implements Deadlines<W, V> {
             wrongClockSeenMs.remove(job.id);
             return lastRunMs;
         }
-        return wrongClockSeenMs.merge(job.id, dateMs, Math::min);
+        long seenMs = wrongClockSeenMs.merge(job.id, dateMs, Math::min);
+        return job.times.markOf(seenMs);
     }
 
     @Override
@@ -175,7 +191,8 @@ final class Schedules<W, V> implements Deadlines<W, V> {
         StoredAgenda agenda = new StoredAgenda(store.agendaOf(state));
         StoredAgenda.Due next = StoredAgenda.Due.at(new String(Objects.requireNonNull(due.row()), UTF_8));
         String id = next.id();
-        handled = next;
+        boolean wasBackdated = backdated.remove(id);
+        running = new Running(context, next.timeMs(), wasBackdated);
         passedOver.remove(next);
         if (next.position().compareTo(passedPosition) > 0) {
             passedPosition = next.position();
@@ -204,7 +221,7 @@ final class Schedules<W, V> implements Deadlines<W, V> {
                 .findAny()
                 .orElseThrow();
         boolean isNew = agenda.lastRunMs(id).isEmpty();
-        agenda.setLastRunMs(id, nowMs);
+        agenda.setLastRunMs(id, job.times.markOf(nowMs));
         if (!isNew) {
             run(job.command, state, context);
         }

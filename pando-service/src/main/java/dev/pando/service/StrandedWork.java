@@ -31,7 +31,7 @@ final class StrandedWork {
             if (handlers.outboxes().stream()
                     .noneMatch(route -> route.outbox().name.equals(name))) {
                 return "This release has no onOutbox() for the outbox '" + name + "', which holds " + backlog.getValue()
-                        + " undelivered message(s). " + remedy(name);
+                        + " undelivered message(s). " + remedy("--outbox " + name);
             }
         }
         return null;
@@ -47,7 +47,7 @@ final class StrandedWork {
         }
         foundId = timer.id();
         return "This release does not declare the command '" + timer.command() + "', which is scheduled for "
-                + timer.time() + ". " + remedy(timer.command());
+                + timer.time() + ". " + remedy("--command " + timer.command());
     }
 
     private boolean isUndeclared(String command) {
@@ -56,8 +56,8 @@ final class StrandedWork {
         return !isDeclared;
     }
 
-    private String remedy(String name) {
+    private String remedy(String option) {
         return "Keep its code until nothing waits for it, or discard that work with `pando agenda "
-                + handlers.service().name() + " drop --named " + name + "`.";
+                + handlers.service().name() + " drop " + option + "`.";
     }
 }

@@ -117,7 +117,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
         if (term != basis.term()) {
             term = basis.term();
             hasMigrationFailed = false;
-            agenda.onNewTerm();
+            agenda.onNewTerm(next);
             deadlines.endBackoff();
         }
         isMigrating = readyVersion < basis.agreedVersion() && !hasMigrationFailed;
@@ -191,6 +191,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     public long end() {
         TransactionBatch current = Objects.requireNonNull(batch);
         long dueMs = isMigrating ? 0 : Math.min(deadlines.nextBatchMs(current), agenda.nextBatchMs(current));
+        agenda.endBatch(current);
         batch = null;
         store.rollBack();
         return dueMs;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -198,16 +199,78 @@ final class AgendaTest {
     }
 
     @Test
-    void commandThatKeepsSchedulingItselfInThePastStarvesNoOther() {
+    void commandsThatKeepSchedulingThemselvesInThePastStarveNoOther() {
         start(SERVICE.transactional(TABLES)
-                .onVoidCommand(Cancel.class, (tx, loop) -> tx.schedule("loop", Instant.EPOCH, loop))
+                .onVoidCommand(Cancel.class, (tx, loop) -> tx.schedule(loop.id + leader.dateMs, Instant.EPOCH, loop))
+                .onVoidCommand(
+                        Later.class,
+                        (tx, later) -> tx.schedule(later.id, Instant.ofEpochMilli(later.atMs), new Note(later.text)))
                 .onVoidCommand(Note.class, (tx, note) -> attempts.add(note.text))
                 .every("tick", Duration.ofSeconds(1), new Note("tick")));
-        office.batch(new Cancel(""));
+        office.batch(new Cancel("a"), new Cancel("b"));
+        office.batch(IntStream.range(0, 500)
+                .mapToObj(i -> new Later("t" + i, 1, "t"))
+                .toArray(Later[]::new));
 
         office.pass(Duration.ofMillis(3_500));
 
-        assertThat(attempts).containsExactly("tick", "tick", "tick");
+        assertThat(attempts).hasSize(503).endsWith("tick", "tick", "tick");
+    }
+
+    @Test
+    void pastTimesThatAScheduledCommandNamesRunInTheirOrder() {
+        start(SERVICE.transactional(TABLES)
+                .onVoidCommand(
+                        Later.class, (tx, later) -> tx.schedule("start", Instant.ofEpochMilli(50), new Cancel("")))
+                .onVoidCommand(Cancel.class, (tx, start) -> {
+                    tx.schedule("warn", Instant.ofEpochMilli(10), new Note("warn"));
+                    tx.schedule("close", Instant.ofEpochMilli(20), new Note("close"));
+                })
+                .onVoidCommand(Note.class, (tx, note) -> attempts.add(note.text)));
+
+        office.batch(new Later("", 0, ""));
+        office.pass(Duration.ofSeconds(1));
+
+        assertThat(attempts).containsExactly("warn", "close");
+    }
+
+    @Test
+    void idThatIsUsedAgainKeepsTheOrderOfTimes() {
+        start(SERVICE.transactional(TABLES)
+                .onVoidCommand(Later.class, (tx, later) -> {
+                    for (String id : later.id.split(",", -1)) {
+                        tx.schedule(id, Instant.ofEpochMilli(id.length()), new Note(id));
+                    }
+                })
+                .onVoidCommand(Note.class, (tx, note) -> attempts.add(note.text)));
+        office.batch(new Later("open", 0, ""));
+        office.pass(Duration.ofMillis(100));
+
+        office.batch(new Later("open,close", 0, ""));
+        office.pass(Duration.ofMillis(100));
+
+        assertThat(attempts).containsExactly("open", "open", "close");
+    }
+
+    @Test
+    void dailyJobWhoseTimeChangesRunsOnceOnThatDate() throws Exception {
+        start(handlers().everyDay("bill", LocalTime.of(9, 0), ZoneOffset.UTC, new Note("bill")));
+        office.pass(Duration.ofHours(15));
+
+        start(handlers().everyDay("bill", LocalTime.of(10, 0), ZoneOffset.UTC, new Note("bill")));
+        office.pass(Duration.ofHours(24));
+
+        assertThat(notes()).containsExactly("bill@" + 9 * 3_600_000, "bill@" + 34 * 3_600_000);
+    }
+
+    @Test
+    void dropThatNamesACommandKeepsAnotherWithTheSameId() throws Exception {
+        office.batch(new Later("a", 100, "a"));
+
+        office.batch(new CommandCodec.OfTool(AgendaRequests.drop(List.of("timer/a"), "cancel")));
+        office.pass(Duration.ofSeconds(1));
+
+        assertThat(notes()).containsExactly("a@100");
     }
 
     @Test
@@ -250,7 +313,7 @@ final class AgendaTest {
         assertThat(office.strandedWork()).isNull();
 
         start(Service.named("office").transactional(TABLES));
-        assertThat(office.strandedWork()).contains("the command 'note'", "--named note");
+        assertThat(office.strandedWork()).contains("the command 'note'", "--command note");
         office.batch(new CommandCodec.OfTool(AgendaRequests.drop("timer/a")));
         assertThat(office.strandedWork()).contains("1970-01-01T00:00:04Z");
         office.batch(new CommandCodec.OfTool(AgendaRequests.drop("timer/b")));

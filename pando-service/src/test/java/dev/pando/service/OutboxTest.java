@@ -94,11 +94,156 @@ final class OutboxTest {
         nanosPerFailure = Duration.ofMillis(50).toNanos();
 
         lead(NOTES);
+        office.batch();
+        office.pass(Duration.ofMillis(1_005));
         send(1_000, 1_000);
         office.pass(Duration.ofMillis(5));
 
-        assertThat(attempts).startsWith("1#2", "2#2", "3#2", "4#2", "5#2", "1000#1", "6#2");
+        assertThat(attempts).startsWith("1#2", "2#2", "3#2", "4#2", "5#2");
+        assertThat(attempts).containsSubsequence("10#2", "1000#1", "11#2");
         assertThat(leader.failures).containsExactly(Failure.Kind.OUTBOX);
+    }
+
+    @Test
+    void newLeaderWaitsUntilTheFormerOneHasStoppedDelivering() {
+        send(1, 1);
+
+        lead(NOTES);
+        office.batch();
+        office.pass(Duration.ofMillis(999));
+        assertThat(attempts).isEmpty();
+
+        office.pass(Duration.ofMillis(10));
+        assertThat(attempts).containsExactly("1#1");
+    }
+
+    @Test
+    void leaderWhoseLastCommitIsOldStartsNoFurtherDelivery() {
+        List<Runnable> rounds = new ArrayList<>();
+        leader.aside = rounds::add;
+        failing.addAll(List.of(1, 2, 3));
+        nanosPerFailure = Duration.ofMillis(300).toNanos();
+        send(1, 3);
+        office.batch();
+
+        leader.nanos += Duration.ofMillis(800).toNanos();
+        office.batch(); // has no effect, so it does not show that this member still leads
+        rounds.getFirst().run();
+
+        assertThat(attempts).containsExactly("1#1");
+    }
+
+    @Test
+    void idleLeaderCommitsAnEffectBeforeItRetries() {
+        failAll(1);
+        leader.nanos += Duration.ofSeconds(2).toNanos();
+        leader.timeMs = office.dueMs;
+
+        office.batch();
+        assertThat(attempts).isEmpty();
+        assertThat(leader.effects).hasSize(1);
+
+        leader.nanos += Duration.ofSeconds(2).toNanos(); // a commit may be slow
+        office.batch();
+        assertThat(attempts).containsExactly("1#2");
+    }
+
+    @Test
+    void newFailuresDoNotPostponeTheRetryOfAnOldOne() {
+        lead(NOTES, (id, number, attempt) -> {
+            attempts.add(number + "#" + attempt);
+            if (number == 0 || attempt == 1) {
+                throw new IOException("It is down.");
+            }
+        });
+
+        for (int number = 0; number < 500; number++) {
+            send(number, number);
+            leader.timeMs += 10;
+        }
+
+        assertThat(attempts).contains("0#3");
+    }
+
+    @Test
+    void droppingAMessageRetriesNoOther() {
+        failAll(3);
+
+        drop("message/notes/1");
+        office.pass(Duration.ofMillis(100));
+
+        assertThat(attempts).isEmpty();
+    }
+
+    @Test
+    void leaderThatReturnsCountsOnFromTheStoredFailures() throws Exception {
+        failing.add(1);
+        send(1, 1);
+        office.batch(); // the attempt fails, and the leadership ends before that is recorded
+        DrivenService former = office;
+        lead(NOTES);
+        office.batch();
+        office.pass(Duration.ofSeconds(5));
+        int failures = items().getFirst().failures();
+
+        leader.term++;
+        former.batch();
+
+        assertThat(failures).isGreaterThan(1);
+        assertThat(items().getFirst().failures()).isEqualTo(failures + 1);
+    }
+
+    @Test
+    void anythingThatADeliveryThrowsIsAnOrdinaryFailure() throws Exception {
+        @SuppressWarnings("serial")
+        class Unprintable extends Throwable {
+            @Override
+            public String getMessage() {
+                throw new IllegalStateException("a bug");
+            }
+        }
+        lead(NOTES, (id, number, attempt) -> {
+            if (number == 1) {
+                OutboxTest.<RuntimeException>throwUnchecked(new Unprintable());
+            }
+        });
+
+        send(1, 2);
+        office.pass(Duration.ofMillis(100));
+
+        assertThat(items()).map(item -> item.key() + " " + item.failures()).containsExactly("message/notes/1 1");
+        assertThat(leader.logged)
+                .singleElement()
+                .extracting(Throwable::getMessage)
+                .asString()
+                .contains("Unprintable");
+    }
+
+    @SuppressWarnings("unchecked") // as Kotlin does
+    private static <T extends Throwable> void throwUnchecked(Throwable thrown) throws T {
+        throw (T) thrown;
+    }
+
+    @Test
+    void attemptThatAnOperatorGivesUpCountsAsFailed() {
+        Semaphore begun = new Semaphore(0);
+        lead(NOTES, (id, number, attempt) -> {
+            attempts.add(number + "#" + attempt);
+            begun.release();
+            new CountDownLatch(attempt == 1 ? 1 : 0).await();
+        });
+        leader.aside = Thread::startVirtualThread;
+        send(1, 1);
+        office.batch();
+        begun.acquireUninterruptibly();
+        leader.aside = Runnable::run;
+        leader.nanos += Duration.ofSeconds(30).toNanos();
+        office.batch();
+
+        office.batch(new CommandCodec.OfTool(AgendaRequests.retry()));
+        office.pass(Duration.ofSeconds(2));
+
+        assertThat(attempts).containsExactly("1#1", "1#2");
     }
 
     @Test
@@ -127,7 +272,7 @@ final class OutboxTest {
         office.pass(Duration.ofMillis(500));
         lead(ordered);
         office.batch();
-        office.pass(Duration.ofMillis(500));
+        office.pass(Duration.ofMillis(1_500));
         assertThat(attempts).containsExactly("1#1", "2#1", "2#2", "2#3");
 
         failing.clear();
@@ -194,13 +339,33 @@ final class OutboxTest {
     }
 
     @Test
+    void statusNamesEachOutboxThatFails() {
+        Outbox<Integer> letters = Outbox.of("letters", Integer.class);
+        Outbox.Delivery<Integer> down = (id, number) -> {
+            throw new IOException("It is down.");
+        };
+        office = new DrivenService(
+                SERVICE.transactional(TABLES)
+                        .onVoidCommand(Send.class, (tx, send) -> tx.send(send.number == 1 ? NOTES : letters, 0))
+                        .onOutbox(NOTES, down)
+                        .onOutbox(letters, down),
+                tables,
+                leader);
+
+        send(1, 2);
+        office.pass(Duration.ofMillis(100));
+
+        assertThat(leader.summaries).last().asString().contains("'notes'", "'letters'");
+    }
+
+    @Test
     void renamedOutboxIsReportedUntilItsMessagesAreDropped() {
         failAll(1);
 
         lead(Outbox.of("letters", Integer.class));
         office.batch();
         assertThat(office.strandedWork())
-                .contains("'notes'", "1 undelivered", "pando agenda office drop --named notes");
+                .contains("'notes'", "1 undelivered", "pando agenda office drop --outbox notes");
         assertThat(leader.failures).containsExactly(Failure.Kind.OUTBOX);
         drop("message/notes/1");
         office.pass(Duration.ofMillis(100));

@@ -19,6 +19,7 @@ final class TestLeader implements Evaluation, CommandContext {
 
     final List<byte[]> effects = new ArrayList<>();
     final List<Throwable> logged = new ArrayList<>();
+    final List<String> summaries = new ArrayList<>();
     final List<String> woken = new ArrayList<>();
     final Set<Failure.Kind> failures = new HashSet<>();
     private final SplittableRandom random = new SplittableRandom(1);
@@ -116,6 +117,7 @@ final class TestLeader implements Evaluation, CommandContext {
 
     @Override
     public void reportFailure(Failure.Kind kind, String summary, Throwable cause) {
+        summaries.add(summary);
         failures.add(kind);
         logged.add(cause);
     }

@@ -46,6 +46,7 @@ final class AgendaClusterTest {
             .command("book", Book.class)
             .command("remind", Remind.class)
             .query("pending", Pending.class);
+    private static final Service MAILING = Service.named("hotel").command("remind", Remind.class);
 
     @Test
     void blockedDeliveryHoldsUpNoCommandAndTheNextLeaderRepeatsItsId() throws Exception {
@@ -83,9 +84,7 @@ final class AgendaClusterTest {
     }
 
     private static RaftOptions mailing(Outbox<String> outbox, Outbox.Delivery<String> delivery) {
-        return Service.named("hotel")
-                .command("remind", Remind.class)
-                .transactional(Sqlite.schema("CREATE TABLE guests (name)"))
+        return MAILING.transactional(Sqlite.schema("CREATE TABLE guests (name)"))
                 .onVoidCommand(Remind.class, (db, remind) -> Sqlite.agenda(db).send(outbox, remind.guest))
                 .onOutbox(outbox, delivery)
                 .register(Raft.options());
@@ -142,6 +141,29 @@ final class AgendaClusterTest {
     }
 
     @Test
+    void onlyMemberRecordsItsDeliveriesBeforeItCloses(@TempDir Path dir) throws Exception {
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
+        Semaphore permits = new Semaphore(0);
+        RaftOptions options = mailing(MAILS, (id, guest) -> {
+                    received.add(guest);
+                    permits.acquire();
+                })
+                .electionTimeout(Duration.ofSeconds(30))
+                .dataDir(dir);
+        Member first = options.start("127.0.0.1:0");
+        MAILING.of(first).submit(new Remind("a"));
+        assertThat(received.take()).isEqualTo("a");
+
+        permits.release(100);
+        first.close();
+
+        try (Member second = options.resume("127.0.0.1:0")) {
+            MAILING.of(second).submit(new Remind("b"));
+            assertThat(received.take()).isEqualTo("b");
+        }
+    }
+
+    @Test
     void releaseThatLacksAnOutboxBecomesReadyOnlyOnceItsMessagesAreDropped(@TempDir Path dir) {
         try (Member member = mailing(MAILS, (id, guest) -> new CountDownLatch(1).await())
                         .dataDir(dir)
@@ -162,8 +184,8 @@ final class AgendaClusterTest {
             assertThat(member.readiness().state()).isEqualTo(Readiness.State.INCOMPATIBLE);
             assertThat(member.readiness().reason()).contains("the outbox 'mails'");
 
-            assertThat(hotel.submit(AgendaRequests.drop("message/mails/1"))).isTrue();
-            assertThat(hotel.submit(AgendaRequests.drop("message/mails/1"))).isFalse();
+            assertThat(hotel.submit(AgendaRequests.drop("message/mails/1"))).isOne();
+            assertThat(hotel.submit(AgendaRequests.drop("message/mails/1"))).isZero();
 
             member.awaitReady(Duration.ofSeconds(30));
         }

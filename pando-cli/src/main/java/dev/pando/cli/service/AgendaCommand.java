@@ -6,10 +6,12 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.service.agenda.AgendaListing;
 import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.RemoteService;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +25,16 @@ import picocli.CommandLine.Parameters;
         description = {
             "Lists, retries or drops the scheduled commands and the undelivered messages of a transactional service."
                     + " Needs the role admin on the service.",
-            "list prints one line for each: its key, its command or outbox, its time or its failures, and its content."
-                    + " retry ends the back-off of all that have failed, and interrupts a delivery that hangs. drop"
-                    + " discards those with the given keys, or all with the name of --named.",
+            "list prints one line for each: its key, its command or outbox, its time or its id and failures, and its content."
+                    + " retry ends the back-off of all that have failed, and interrupts a delivery that has run for over 30 s. drop"
+                    + " discards those with the given keys, or all of one --command or --outbox.",
             "With --json: list prints key, name and content, with time for a command, or id and failures for a message."
                     + " retry prints retried, and drop prints dropped, which is a count."
         })
 public final class AgendaCommand extends ServiceCommand {
+    /** Keeps the effect of one command small, even if the ids are long. */
+    private static final int KEYS_PER_DROP = 100;
+
     @Parameters(index = "0", paramLabel = "SERVICE", description = "The service's name.")
     private String serviceName = "";
 
@@ -39,11 +44,11 @@ public final class AgendaCommand extends ServiceCommand {
     @Parameters(index = "2..*", paramLabel = "KEY", description = "For drop: a key, as list prints it.")
     private List<String> keys = new ArrayList<>();
 
-    @Option(
-            names = "--named",
-            paramLabel = "NAME",
-            description = "For list and drop: the scheduled runs of this command, or the messages of this outbox.")
-    private @Nullable String name;
+    @Option(names = "--command", paramLabel = "NAME", description = "For list and drop: this command's scheduled runs.")
+    private @Nullable String command;
+
+    @Option(names = "--outbox", paramLabel = "NAME", description = "For list and drop: this outbox's messages.")
+    private @Nullable String outbox;
 
     public AgendaCommand(CliContext environment) {
         super(environment);
@@ -72,7 +77,7 @@ public final class AgendaCommand extends ServiceCommand {
 
     private void list() {
         if (!keys.isEmpty()) {
-            throw usageError("list takes no key; use --named to choose a command or an outbox");
+            throw usageError("list takes no key; use --command or --outbox");
         }
         forEachItem(open(serviceName), this::printItem);
     }
@@ -84,7 +89,7 @@ public final class AgendaCommand extends ServiceCommand {
         }
         String state = item.has("time")
                 ? item.path("time").asText()
-                : item.path("failures").asInt() + " failures";
+                : item.path("id").asText() + "  " + item.path("failures").asInt() + " failures";
         String line = String.join(
                 "  ", item.path("key").asText(), item.path("name").asText(), state, Json.line(item.path("content")));
         environment.out().println(TerminalText.escapeControls(line));
@@ -95,7 +100,7 @@ public final class AgendaCommand extends ServiceCommand {
         do {
             JsonNode page = service.run(AgendaRequests.list(after, AgendaRequests.MAX_LIMIT), consistency);
             for (JsonNode item : page.path("items")) {
-                if (name == null || item.path("name").asText().equals(name)) {
+                if (isChosen(item)) {
                     use.accept(item);
                 }
             }
@@ -103,11 +108,21 @@ public final class AgendaCommand extends ServiceCommand {
         } while (!after.isEmpty());
     }
 
+    private boolean hasFilter() {
+        return command != null || outbox != null;
+    }
+
+    private boolean isChosen(JsonNode item) {
+        String wanted = item.has("time") ? command : outbox;
+        return !hasFilter() || item.path("name").asText().equals(wanted);
+    }
+
     private void retry() {
-        if (!keys.isEmpty() || name != null) {
-            throw usageError("retry applies to all failed work of the service, so it takes no key and no --named");
+        if (!keys.isEmpty() || hasFilter()) {
+            throw usageError(
+                    "retry applies to all failed work of the service, so it takes no key, --command or --outbox");
         }
-        boolean isRetried = openAgenda().submit(AgendaRequests.retry());
+        boolean isRetried = openAgenda().submit(AgendaRequests.retry()) > 0;
         if (json) {
             print(Json.object().put("retried", isRetried));
         } else {
@@ -116,21 +131,21 @@ public final class AgendaCommand extends ServiceCommand {
     }
 
     private void drop() {
-        if (keys.isEmpty() == (name == null)) {
-            throw usageError("drop needs either keys or --named");
+        if (keys.isEmpty() != hasFilter()) {
+            throw usageError("drop needs either keys, or --command or --outbox");
         }
-        List<BuiltIn> commands =
-                new ArrayList<>(keys.stream().map(AgendaRequests::drop).toList());
+        BuiltIn unused = AgendaRequests.drop(keys, null); // rejects a mistyped key before anything is dropped
         RemoteService service = openAgenda();
-        if (name != null) {
-            forEachItem(
-                    service,
-                    item -> commands.add(AgendaRequests.drop(item.path("key").asText())));
+        List<String> chosen = new ArrayList<>(keys);
+        if (hasFilter()) {
+            forEachItem(service, item -> chosen.add(item.path("key").asText()));
         }
+        // Dropping an outbox's first message releases the later ones, so those go first.
+        chosen.sort(Comparator.comparingLong(AgendaCommand::numberOf).reversed());
         int dropped = 0;
-        for (BuiltIn command : commands) {
-            boolean wasWaiting = service.submit(command);
-            dropped += wasWaiting ? 1 : 0;
+        for (int from = 0; from < chosen.size(); from += KEYS_PER_DROP) {
+            List<String> part = chosen.subList(from, Math.min(from + KEYS_PER_DROP, chosen.size()));
+            dropped += service.submit(AgendaRequests.drop(part, command));
         }
         if (json) {
             print(Json.object().put("dropped", dropped));
@@ -141,5 +156,9 @@ public final class AgendaCommand extends ServiceCommand {
             throw new CommandException(
                     ExitCode.FAILED, (keys.size() - dropped) + " of the keys are not in the agenda, or no longer");
         }
+    }
+
+    private static long numberOf(String key) {
+        return AgendaListing.parse(key) instanceof AgendaListing.Key.OfMessage message ? message.number() : 0;
     }
 }

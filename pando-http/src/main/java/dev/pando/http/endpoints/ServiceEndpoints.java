@@ -178,13 +178,14 @@ final class ServiceEndpoints {
 
     private void changeAgenda(Exchange exchange, CompletableFuture<BuiltIn> command) {
         JsonCalls calls = named(exchange).calls;
-        CompletableFuture<Boolean> result = command.thenCompose(parsed -> {
+        CompletableFuture<Integer> result = command.thenCompose(parsed -> {
             // Unlike a command, the list explains why a service has no agenda.
             CompletableFuture<JsonNode> first = calls.run(AgendaRequests.list("", 1), Consistency.LOCAL);
             return context.within(first.thenCompose(page -> calls.submit(parsed)));
         });
         exchange.confirm(
-                result, () -> new ProblemException(Problem.NOT_FOUND, "The agenda has no item with that key."));
+                result.thenApply(count -> count > 0),
+                () -> new ProblemException(Problem.NOT_FOUND, "The agenda has no item with that key."));
     }
 
     /** Lists only what the caller may read, so that the response reveals no other service. */

@@ -16,6 +16,9 @@ public interface AgendaScope {
 
     <M> Message encode(Outbox<M> outbox, M message);
 
+    /** Returns the time by which a command that is being scheduled is ordered among the others. */
+    long dueMsOf(String id, long timeMs);
+
     void onScheduled(StoredAgenda.Due due);
 
     /** Notes that the next due command may have changed. */

@@ -93,7 +93,7 @@ public final class StoredAgenda implements Agenda {
         AgendaScope scope = HandlerRun.currentAgenda();
         AgendaScope.Encoded encoded = scope.encode(Objects.requireNonNull(command, "command"));
         cancel(id);
-        Due due = Due.of(epochMsOf(time), id);
+        Due due = Due.of(scope.dueMsOf(id, epochMsOf(time)), id);
         rows.put("s/" + id, "[" + due.timeMs + ",\"" + time + "\",\"" + encoded.name() + "\"," + encoded.json() + "]");
         rows.put(due.position, "1");
         scope.onScheduled(due);

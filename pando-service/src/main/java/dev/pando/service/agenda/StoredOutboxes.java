@@ -114,7 +114,11 @@ public final class StoredOutboxes {
                 numberIn(key),
                 UUID.fromString(StoredAgenda.unquoted(parts[0])),
                 parts[1],
-                failures == null ? 0 : Integer.parseInt(failures));
+                failuresIn(failures));
+    }
+
+    private static int failuresIn(@Nullable String stored) {
+        return stored == null ? 0 : Integer.parseInt(stored);
     }
 
     /** Returns the highest number that has failed. Every message up to it has been attempted. */
@@ -128,13 +132,19 @@ public final class StoredOutboxes {
         long highest = 0;
         for (Waiting message : messages) {
             if (exists(message)) {
-                rows.putEvenIfFull(keyOf(FAILURES, outbox, message.number), Integer.toString(message.failures + 1));
+                String key = keyOf(FAILURES, outbox, message.number);
+                rows.putEvenIfFull(key, Integer.toString(failuresIn(rows.get(key)) + 1));
                 highest = Math.max(highest, message.number);
             }
         }
         if (highest > 0 && highest > failedThrough(outbox)) {
             rows.putEvenIfFull("a/" + outbox, Long.toString(highest));
         }
+    }
+
+    /** Returns whether any message waits. */
+    public boolean hasMessages(String outbox) {
+        return countsOf(outbox).messages > 0;
     }
 
     private boolean exists(Waiting message) {

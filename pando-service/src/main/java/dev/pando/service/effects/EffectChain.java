@@ -27,6 +27,10 @@ public final class EffectChain {
         return lastId;
     }
 
+    boolean isAtStartOfBatch() {
+        return isAtStartOfBatch;
+    }
+
     /** Encodes the next effect of a batch. The leader uses a new chain for each batch. */
     public byte[] extend(Effect effect) {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + effect.encodedBytes());

@@ -19,6 +19,8 @@ public final class TransactionBatch {
     /** The service's version, as the handlers see it. */
     public final int version;
 
+    public final long startNanos;
+
     /** The request keys that this batch has used, which the store does not have yet. */
     public final Map<UUID, UsedKey> newKeys = new HashMap<>();
 
@@ -27,7 +29,6 @@ public final class TransactionBatch {
 
     private final Function<HandlerRun, AgendaScope> agendas;
     private final EffectChain chain;
-    private final long startNanos;
 
     public TransactionBatch(
             Evaluation leader, int version, long lastEffectId, Function<HandlerRun, AgendaScope> agendas) {
@@ -77,6 +78,10 @@ public final class TransactionBatch {
     /** Adds changes that the store has made without a handler. */
     public void addOwn(String name, byte[] changes) {
         leader.addEffect(link(Effect.ofStore(name, leader.dateMs(), changes)));
+    }
+
+    public boolean hasEffects() {
+        return !chain.isAtStartOfBatch();
     }
 
     /** Encodes the batch's next effect. */

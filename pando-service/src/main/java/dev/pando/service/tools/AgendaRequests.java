@@ -6,16 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.service.agenda.AgendaListing;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** An operator's requests about the waiting work of a transactional service. All of them need the role {@code admin}. */
 public final class AgendaRequests {
     /** The query that returns a page of {@code items}, and the position {@code next}. */
     public static final String LIST = "agenda";
 
-    /** The command that ends all back-offs, and interrupts the deliveries that hang. */
+    /** The command that ends all back-offs, and interrupts the deliveries that hang. It returns 1. */
     public static final String RETRY = "retry";
 
-    /** The command that removes the item with a {@code key}, and returns whether there was one. */
+    /** The command that removes the items with some {@code keys}, and returns how many there were. */
     public static final String DROP = "drop";
 
     /** The name in the effect and the outcome of both commands. No application can declare it. */
@@ -36,13 +38,26 @@ public final class AgendaRequests {
 
     /** @throws IllegalArgumentException if no item can have this key */
     public static BuiltIn drop(String key) {
-        AgendaListing.Key unused = AgendaListing.parse(key);
-        return new BuiltIn(DROP, ExactJson.object().put("key", key));
+        return drop(List.of(key), null);
+    }
+
+    /**
+     * @param command keeps the scheduled commands of any other name, which may have replaced the listed ones
+     * @throws IllegalArgumentException if no item can have one of the keys
+     */
+    public static BuiltIn drop(List<String> keys, @Nullable String command) {
+        ObjectNode arguments = ExactJson.object().put("command", command);
+        ArrayNode array = arguments.putArray("keys");
+        for (String key : keys) {
+            AgendaListing.Key unused = AgendaListing.parse(key);
+            array.add(key);
+        }
+        return new BuiltIn(DROP, arguments);
     }
 
     /** Returns the result in the encoded outcome of a command. */
-    public static boolean resultIn(byte[] outcome) {
-        return Reply.of(OUTCOME, outcome).value().asBoolean();
+    public static int resultIn(byte[] outcome) {
+        return Reply.of(OUTCOME, outcome).value().asInt();
     }
 
     /** Returns the result of the query {@link #LIST}. */

@@ -25,7 +25,7 @@ public interface JsonCalls {
     CompletableFuture<Optional<Reply>> awaitChange(String query, byte[] json, long checksum, Duration timeout);
 
     /** Submits one of the commands of {@link AgendaRequests}, and returns its result. */
-    CompletableFuture<Boolean> submit(BuiltIn command);
+    CompletableFuture<Integer> submit(BuiltIn command);
 
     CompletableFuture<JsonNode> run(BuiltIn query, Consistency consistency);
 }

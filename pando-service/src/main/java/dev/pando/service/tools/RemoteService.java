@@ -56,7 +56,7 @@ public final class RemoteService {
     }
 
     /** Submits one of the commands of {@link AgendaRequests}, and returns its result. */
-    public boolean submit(BuiltIn command) {
+    public int submit(BuiltIn command) {
         return AgendaRequests.resultIn(submit(Frame.encode(command)));
     }
 
