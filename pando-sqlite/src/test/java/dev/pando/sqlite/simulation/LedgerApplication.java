@@ -33,6 +33,9 @@ final class LedgerApplication implements Application {
     /** Allows for a failing migration, which each new leader tries again. */
     private static final long READ_TIMEOUT_NANOS = 3_000_000_000L;
 
+    /** In a strictly ordered outbox, each failure holds up all messages for a second. */
+    private static final long DELIVERY_TIMEOUT_NANOS = 60_000_000_000L;
+
     private static final Duration JOB_INTERVAL = Duration.ofSeconds(1);
     private static final long MAX_WRONG_DATE_NANOS = 3_000_000_000L;
 
@@ -237,7 +240,7 @@ final class LedgerApplication implements Application {
             each.ordinary.verify();
             each.transactional.verify();
             world.block(
-                    READ_TIMEOUT_NANOS, () -> each.transactional.undelivered().isEmpty());
+                    DELIVERY_TIMEOUT_NANOS, () -> each.transactional.undelivered().isEmpty());
             each.transactional.verifyReceipts(callers.size() == 1);
             if (hasJob) {
                 verifyJobRuns();
