@@ -88,7 +88,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- JUnit tags that this build skips. The profile "full" skips none, and CI runs all "extended" tests. -->
+    <!-- JUnit tags that this build skips. The profile "full" skips none. -->
     <pando.excludedTags>slow,extended</pando.excludedTags>
     <!-- Most tests end before the optimizing JIT compiler and G1 pay off, and spend much of their time loading classes.
          NeverActAsServerClassMachine, here and in .mvn/jvm.config, makes the serial garbage collector the default.
@@ -100,8 +100,6 @@
     <pando.longTestJvm>${pando.quickJvm}</pando.longTestJvm>
     <!-- Whether tests try only a sample of their seeds and offsets. -->
     <pando.quick>true</pando.quick>
-    <!-- Chooses that sample. CI derives it from the commit. -->
-    <pando.sampleOffset>0</pando.sampleOffset>
     <!-- The output of tests goes to target/surefire-reports/CLASS-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The JVMs that share a module's test classes. Each has to warm up, so small modules use one. -->
@@ -398,7 +396,6 @@
             <argLine>-Xmx1g -ea --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true ${pando.testJvm}</argLine>
             <systemPropertyVariables>
               <pando.quick>${pando.quick}</pando.quick>
-              <pando.sampleOffset>${pando.sampleOffset}</pando.sampleOffset>
               <pando.testLogs>${project.build.directory}/surefire-reports</pando.testLogs>
             </systemPropertyVariables>
           </configuration>

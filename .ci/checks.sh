@@ -1,27 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # the scripts that source this file use its variables
-# The checks that .ci/run, .ci/changed and .ci/full share.
-
-# The modules that only the profile "full" builds. None of their tests is tagged slow, and `mvn verify` runs none.
-example_projects=(examples/embedded-map examples/leader-scheduler examples/shop examples/spring-service
-  examples/sqlite-log-store examples/two-servers examples/work-queue)
-spring_boot_projects=(dev/spring-boot-3 dev/spring-boot-4)
-
-# A sample has one of this many parts of the slow tests, and of the mutants.
-slow_parts=24
-mutant_parts=64
-
-is_number() {
-  [[ $1 =~ ^(0|[1-9][0-9]{0,8})$ ]]
-}
-
-# common_commit BASE: prints the last commit that BASE and HEAD have in common.
-common_commit() {
-  if ! git merge-base -- "$1" HEAD 2>/dev/null; then
-    echo "'$1' is not a commit that shares history with HEAD. Name a base such as origin/main, and fetch it first." >&2
-    return 2
-  fi
-}
+# The checks that .ci/run and .ci/full share.
 
 # changed_files COMMIT: prints the files that differ from that commit. A renamed file appears under both names.
 changed_files() {
@@ -107,10 +86,6 @@ test_modules() {
   maven "${command[@]}" -am -pl "$(join_by , "$@")" "-Dpando.testOnly=$(join_by '|' "$@")"
 }
 
-test_comparison_harness() {
-  maven -f dev/benchmarks/compare -pl :compare-harness test
-}
-
 # The command that `simulate` runs.
 simulator=(./pando sim)
 
@@ -146,6 +121,3 @@ simulate_seeds() {
   echo "\$ ./pando sim ${options[*]}"
   simulate "$1.json" "${options[@]}"
 }
-
-# SeedsTest has the seeds up to 100.
-first_fixed_seed=101

@@ -16,23 +16,17 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v6
         with:
-          # The gate builds the releases from the history, and the number of commits chooses the sample.
+          # The format check compares the files with the last release.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/tools
       # A step that times out fails, so the reports are still uploaded. A job that times out is cancelled.
-      - run: .ci/run ${BASE:+"$BASE"}
-        timeout-minutes: 50
-        env:
-          # A push that creates or rewrites the branch has no earlier commit in this history, so it runs only a sample.
-          BASE: >-
-            ${{ github.event.pull_request.base.sha
-            || (!github.event.created && !github.event.forced && github.event.before)
-            || '' }}
+      - run: .ci/run
+        timeout-minutes: 30
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

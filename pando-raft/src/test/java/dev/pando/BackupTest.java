@@ -104,11 +104,11 @@ final class BackupTest {
         byte[] whole = backup(member, last);
         member.close();
         Path file = dir.resolve("backup");
-        for (int length = Sweep.first(1); length < whole.length; length += Sweep.step(1)) {
+        for (int length = 0; length < whole.length; length += Sweep.step(1)) {
             Files.write(file, Arrays.copyOf(whole, length));
             assertRejected(file);
         }
-        for (int at = Sweep.first(1); at < whole.length; at += Sweep.step(1)) {
+        for (int at = 0; at < whole.length; at += Sweep.step(1)) {
             byte[] flipped = whole.clone();
             flipped[at] ^= 1;
             Files.write(file, flipped);

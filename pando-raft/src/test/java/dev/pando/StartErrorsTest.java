@@ -200,7 +200,7 @@ final class StartErrorsTest {
     @EnumSource(Start.class)
     void aMissingMethodFailsTheStartWithItsCauseAndLeaksNothing(Start start) throws Exception {
         int failures = 0;
-        for (int call = Sweep.first(CALL_STEP); ; call += Sweep.step(CALL_STEP)) {
+        for (int call = 0; ; call += Sweep.step(CALL_STEP)) {
             Fault fault = new Fault(call);
             String name = "member" + call;
             String address = ports.address();

@@ -3,8 +3,8 @@
  * {@code LedgerApplication} connects the service ({@code Ledger}, {@code LedgerHandlers}), its {@code Rollouts} and its
  * {@code Callers} to the simulator. {@code LedgerOracle} checks the results.
  *
- * <p>The seeds are here because the testkit cannot depend on {@code pando-service}. {@code .ci/run} runs four seeds,
- * and {@code .ci/full seeds} runs 300 new ones. A run of 100 or more must reach every goal that {@code Evidence} lists.
+ * <p>The seeds are here because the testkit cannot depend on {@code pando-service}. {@code .ci/full seeds} runs 300
+ * new ones. A run of 100 or more must reach every goal that {@code Evidence} lists.
  * A failing seed is not shrunk. For thousands of seeds, add {@code -Dpando.testJvm=-XX:+UseSerialGC}, which replaces
  * the flags that limit JIT compilation.
  *

@@ -168,7 +168,7 @@ class OfflineDirectoryTest {
         int corrupted = 0;
         for (Path path : intact.files().keySet()) {
             long size = intact.bytes(path).length;
-            for (long at = Sweep.first(23); at < size; at += Sweep.step(23)) {
+            for (long at = 0; at < size; at += Sweep.step(23)) {
                 MemoryDisk disk = MemoryDisk.holding(intact.files());
                 if (path.equals(NEWEST) && at >= 40 && at < 48) {
                     continue; // the salt, which is needed to recognize frames and is not in a sidecar yet

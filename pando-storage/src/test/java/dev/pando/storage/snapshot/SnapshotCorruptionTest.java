@@ -67,7 +67,7 @@ class SnapshotCorruptionTest {
         assertThat(TestSnapshot.readCurrent(FileSnapshotStore.find(disk, GROUP, 7, OPTIONS)))
                 .isEqualTo(snapshot.content());
         int length = snapshot.file().length;
-        for (int at = Sweep.first(1); at < length; at += Sweep.step(1)) {
+        for (int at = 0; at < length; at += Sweep.step(1)) {
             // The middle of a chunk has no structure, so a sample suffices.
             if (at > 2000 && at < length - 2000 && at % 61 != 0) {
                 continue;
@@ -86,7 +86,7 @@ class SnapshotCorruptionTest {
         byte[] content = TestSnapshot.content(1, 20_300);
         TestSnapshot small = TestSnapshot.of(TestSnapshot.point(5, 2), content, 1);
         MemoryDisk disk = holding(small.file());
-        for (int at = Sweep.first(1); at < small.file().length; at += Sweep.step(1)) {
+        for (int at = 0; at < small.file().length; at += Sweep.step(1)) {
             for (int bit = 0; bit < 8; bit += 3) {
                 disk.flip(FILE, at, 1 << bit);
                 assertThat(corruptionIn(disk).file()).as("at %d", at).isEqualTo(FILE);

@@ -66,7 +66,7 @@ class SnapshotFailureTest {
     void full_disk_at_any_byte_fails_only_the_local_snapshot() throws IOException {
         byte[] content = TestSnapshot.content(2, 60_000);
         int full = 0;
-        for (int freeBytes = Sweep.first(331); freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
+        for (int freeBytes = 0; freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
             LogStore store = openPopulated(disk);
             List<String> before = disk.list(SNAPSHOTS);
@@ -108,7 +108,7 @@ class SnapshotFailureTest {
     @Test
     void full_disk_at_any_byte_keeps_the_received_part_of_a_transfer() throws IOException {
         int full = 0;
-        for (int freeBytes = Sweep.first(331); freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
+        for (int freeBytes = 0; freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
             LogStore store = openPopulated(disk);
             disk.setCapacity(disk.used() + freeBytes);

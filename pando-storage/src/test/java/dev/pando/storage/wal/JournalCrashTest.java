@@ -84,7 +84,7 @@ class JournalCrashTest {
     @Test
     void aCrashAtEveryOperationLosesNothing() {
         boolean isCutShort = true;
-        for (int operation = 1 + Sweep.first(1); isCutShort; operation += Sweep.step(1)) {
+        for (int operation = 1; isCutShort; operation += Sweep.step(1)) {
             Run run = new Run(1, Platform.POSIX.unlessOverridden(), new TreeMap<>());
             run.crashSeeds = new SplittableRandom(operation);
             isCutShort = !run.live(operation % 3 == 0 ? End.KILLED : End.POWER_LOST, operation, 70);

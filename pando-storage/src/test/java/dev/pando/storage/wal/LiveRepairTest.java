@@ -86,9 +86,7 @@ class LiveRepairTest {
         int withoutPeers = 0;
         int withPeers = 0;
         for (Path path : sealed(stored)) {
-            for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(11);
-                    at < TestLog.SEGMENT_BYTES;
-                    at += Sweep.step(11)) {
+            for (int at = SegmentHeader.BLOCK_BYTES; at < TestLog.SEGMENT_BYTES; at += Sweep.step(11)) {
                 MemoryDisk disk = stored.disk();
                 LogStore store = TestLog.open(disk);
                 disk.flip(path, at, 1 << (at % 8));
@@ -238,7 +236,7 @@ class LiveRepairTest {
         TestLog.Stored stored = withoutTruncations();
         Path path = stored.segments().get(0);
         int repaired = 0;
-        for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(97); at < TestLog.SEGMENT_BYTES; at += Sweep.step(97)) {
+        for (int at = SegmentHeader.BLOCK_BYTES; at < TestLog.SEGMENT_BYTES; at += Sweep.step(97)) {
             MemoryDisk oneDisk = stored.disk();
             MemoryDisk otherDisk = stored.disk();
             LogStore one = TestLog.open(oneDisk);

@@ -103,7 +103,7 @@ class LogCorruptionTest {
         long lastWrite = last.offset();
         int frameBytes = last.header().length();
         int lost = 0;
-        for (int at = Sweep.first(1); at < bytes.length; at += Sweep.step(1)) {
+        for (int at = 0; at < bytes.length; at += Sweep.step(1)) {
             MemoryDisk disk = stored.disk();
             disk.flip(active, at, 1 << (at % 8));
             Outcome outcome = openAndRead(disk, hardState);

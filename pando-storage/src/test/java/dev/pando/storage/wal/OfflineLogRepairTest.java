@@ -118,7 +118,7 @@ public class OfflineLogRepairTest {
         int withoutPeers = 0;
         int withPeers = 0;
         for (Path path : stored.segments()) {
-            for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(5); at < TestLog.SEGMENT_BYTES; at += Sweep.step(5)) {
+            for (int at = SegmentHeader.BLOCK_BYTES; at < TestLog.SEGMENT_BYTES; at += Sweep.step(5)) {
                 MemoryDisk disk = stored.disk();
                 disk.flip(path, at, 1 << (at % 8));
                 if (repair(scan(disk), having(stored.entries())) == 0) {

@@ -154,7 +154,7 @@ class RepairByLeaderTest {
     @Test
     void log_that_diverges_before_the_corruption_is_replaced_by_the_leaders() throws IOException {
         store(ENTRIES, SnapshotPoint.NONE);
-        for (int common = Sweep.first(1); common < COUNT; common += Sweep.step(1)) {
+        for (int common = 0; common < COUNT; common += Sweep.step(1)) {
             for (int lost : new int[] {common + 1, (common + COUNT + 1) / 2, COUNT}) {
                 for (int last : new int[] {common + 1, 20, 50}) {
                     if (last > common && lost > common) {
@@ -219,7 +219,7 @@ class RepairByLeaderTest {
     void corruption_that_a_snapshot_covers_is_compacted() throws IOException {
         for (int covered = 1; covered <= COUNT; covered++) {
             store(ENTRIES, TestSnapshot.point(covered, 1));
-            for (int lost = 1 + Sweep.first(3); lost <= covered; lost += Sweep.step(3)) {
+            for (int lost = 1; lost <= covered; lost += Sweep.step(3)) {
                 MemoryDisk disk = without(ENTRIES.get(lost - 1));
                 fetches = 0;
                 assertThat(repair(scan(disk), ENTRIES, 0)).isTrue();

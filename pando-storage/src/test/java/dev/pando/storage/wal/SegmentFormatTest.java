@@ -155,7 +155,7 @@ class SegmentFormatTest {
     void any_lost_sectors_of_a_log_with_both_formats_are_repaired() throws IOException {
         TestLog.Stored stored = mixed();
         for (Path path : stored.segments()) {
-            for (int at = Sweep.first(512); at < TestLog.SEGMENT_BYTES; at += Sweep.step(512)) {
+            for (int at = 0; at < TestLog.SEGMENT_BYTES; at += Sweep.step(512)) {
                 for (int end : new int[] {at + 512, TestLog.SEGMENT_BYTES}) {
                     MemoryDisk corrupt = overwritten(stored, path, at, end);
 

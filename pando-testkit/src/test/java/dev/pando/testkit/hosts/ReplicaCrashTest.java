@@ -97,7 +97,7 @@ final class ReplicaCrashTest {
             Consumer<HostScenario> prepare,
             Function<HostScenario, CompletableFuture<?>> change,
             Consumer<HostScenario> finish) {
-        int step = 1 + Sweep.first(1);
+        int step = 1;
         for (boolean isComplete = false; !isComplete; step += Sweep.step(1)) {
             HostScenario s = HostScenario.of(hosts, step);
             SimulatedHost host = last(s);

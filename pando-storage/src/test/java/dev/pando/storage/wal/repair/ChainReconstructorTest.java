@@ -154,7 +154,7 @@ class ChainReconstructorTest {
         MemoryDisk written = new MemoryDisk();
         TestLog.create(written, TestLog.options(), format).close();
         TestLog.Stored stored = new TestLog.Stored(written.files(), List.of());
-        for (int bit = Sweep.first(97); bit < SegmentHeader.BLOCK_BYTES * 8; bit += Sweep.step(97)) {
+        for (int bit = 0; bit < SegmentHeader.BLOCK_BYTES * 8; bit += Sweep.step(97)) {
             MemoryDisk disk = stored.disk();
             disk.flip(stored.active(), bit / 8, 1 << (bit % 8));
             assertRejected(disk);
@@ -172,7 +172,7 @@ class ChainReconstructorTest {
             store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries)));
         }
         TestLog.Stored stored = new TestLog.Stored(written.files(), entries);
-        for (int at = Sweep.first(1); at < 112; at += Sweep.step(1)) {
+        for (int at = 0; at < 112; at += Sweep.step(1)) {
             boolean isSalt = at >= 40 && at < 48;
             MemoryDisk disk = stored.disk();
             disk.flip(stored.active(), at, 3);
@@ -203,9 +203,7 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int bytes = SegmentHeader.BLOCK_BYTES + Sweep.first(300);
-                        bytes < TestLog.SEGMENT_BYTES;
-                        bytes += Sweep.step(300)) {
+                for (int bytes = SegmentHeader.BLOCK_BYTES; bytes < TestLog.SEGMENT_BYTES; bytes += Sweep.step(300)) {
                     NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
                     byte[] left = Arrays.copyOf(stored.bytes(path), bytes);
                     left[60] ^= 3;
@@ -305,9 +303,7 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int at = Sweep.first(SECTOR_BYTES);
-                        at < SegmentHeader.BLOCK_BYTES;
-                        at += Sweep.step(SECTOR_BYTES)) {
+                for (int at = 0; at < SegmentHeader.BLOCK_BYTES; at += Sweep.step(SECTOR_BYTES)) {
                     MemoryDisk disk = overwritten(stored, path, at, at + SECTOR_BYTES);
                     assertRejected(disk);
                     assertThat(repair(scan(disk), having(stored.entries()))).isZero();
@@ -340,7 +336,7 @@ class ChainReconstructorTest {
     void frames_lost_with_their_header_are_fetched() throws IOException {
         TestLog.Stored stored = TestLog.log(format, true);
         for (Path path : stored.segments()) {
-            for (int end = SegmentHeader.BLOCK_BYTES + SECTOR_BYTES + Sweep.first(SECTOR_BYTES);
+            for (int end = SegmentHeader.BLOCK_BYTES + SECTOR_BYTES;
                     end <= TestLog.SEGMENT_BYTES;
                     end += Sweep.step(SECTOR_BYTES)) {
                 MemoryDisk disk = overwritten(stored, path, 0, end);
@@ -465,7 +461,7 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int bytes = Sweep.first(300); bytes < TestLog.SEGMENT_BYTES; bytes += Sweep.step(300)) {
+                for (int bytes = 0; bytes < TestLog.SEGMENT_BYTES; bytes += Sweep.step(300)) {
                     MemoryDisk disk = truncated(stored, path, bytes);
                     assertRejected(disk);
                     repair(scan(disk), having(stored.entries()));
