@@ -85,8 +85,8 @@ final class LedgerApplication implements Application {
         this.entriesPerSnapshot = random.nextInt(40, 400);
         // The oracles and the operator of a simulation with hosts treat every halt as a fault of the application.
         this.hasMismatches = random.happens(300) && options.groups() == 0;
-        // A simulation with hosts requires that its groups become idle.
-        this.hasJob = place != Place.MEMORY && options.groups() == 0;
+        // A job never stops writing. Hosts would not become idle, and a witness would always trail the last snapshot.
+        this.hasJob = place != Place.MEMORY && options.groups() == 0 && options.witnesses() == 0;
     }
 
     @Override
