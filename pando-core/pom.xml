@@ -31,7 +31,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <excludePackageNames>dev.pando.core.feature</excludePackageNames>
+              <excludePackageNames>dev.pando.core.encoding:dev.pando.core.feature</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>

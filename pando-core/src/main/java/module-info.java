@@ -4,6 +4,13 @@ module dev.pando.core {
     requires static transitive org.jspecify;
 
     exports dev.pando.core;
+    exports dev.pando.core.encoding to
+            dev.pando,
+            dev.pando.http,
+            dev.pando.service,
+            dev.pando.sqlite,
+            dev.pando.storage,
+            dev.pando.transport;
     exports dev.pando.core.entry;
     exports dev.pando.core.membership;
     exports dev.pando.core.message;

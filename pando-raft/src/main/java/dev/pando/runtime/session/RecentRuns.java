@@ -1,6 +1,8 @@
 package dev.pando.runtime.session;
 
+import dev.pando.core.encoding.Varint;
 import dev.pando.runtime.session.Session.Run;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,12 +27,6 @@ final class RecentRuns {
     private static final int HAS_ALL_FIELDS = 2;
 
     private static final int FLAG_BITS = 2;
-
-    // Each byte of a varint has seven bits of the number, lowest first. Its top bit is set if more bytes follow.
-    private static final int VARINT_BITS = 7;
-    private static final long VARINT_MASK = 0x7F;
-    private static final int VARINT_CONTINUES = 0x80;
-    private static final int MAX_NUMBER_BYTES = 10;
 
     /** The oldest run, with the position of its successor. Unused while {@link #size} is below 2. */
     private final Cursor first = new Cursor();
@@ -109,36 +105,24 @@ final class RecentRuns {
         }
 
         private void write(long number) {
-            if (position + MAX_NUMBER_BYTES > bytes.length) {
+            if (position + Varint.MAX_BYTES > bytes.length) {
                 reallocate();
             }
-            long rest = number;
-            while ((rest & ~VARINT_MASK) != 0) {
-                bytes[position] = (byte) (rest | VARINT_CONTINUES);
-                position++;
-                rest >>>= VARINT_BITS;
-            }
-            bytes[position] = (byte) rest;
-            position++;
+            Varint.put(ByteBuffer.wrap(bytes).position(position), number);
+            position += Varint.bytes(number);
         }
 
         private long read() {
-            long number = 0;
-            for (int shift = 0; ; shift += VARINT_BITS) {
-                byte next = bytes[position];
-                position++;
-                number |= (next & VARINT_MASK) << shift;
-                if ((next & VARINT_CONTINUES) == 0) {
-                    return number;
-                }
-            }
+            long number = Varint.get(bytes, position);
+            position += Varint.bytes(number);
+            return number;
         }
     }
 
     /** Drops the bytes of forgotten runs, and leaves a quarter more for new ones. */
     private void reallocate() {
         int used = lastEncoded.position - first.position;
-        int spare = used / 4 + 2 * MAX_NUMBER_BYTES;
+        int spare = used / 4 + 2 * Varint.MAX_BYTES;
         bytes = Arrays.copyOfRange(bytes, first.position, lastEncoded.position + spare);
         first.position = 0;
         lastEncoded.position = used;

@@ -1,5 +1,6 @@
 package dev.pando.service.tables;
 
+import dev.pando.core.encoding.Varint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,13 +55,13 @@ final class Leaf implements Node {
     /** Returns the size of a row without the first bytes of its key. */
     static int packedBytes(Row row, int prefixBytes) {
         int keyBytes = row.key().length - prefixBytes;
-        return Varint.size(keyBytes) + Varint.size(row.value().length) + keyBytes + row.value().length;
+        return Varint.bytes(keyBytes) + Varint.bytes(row.value().length) + keyBytes + row.value().length;
     }
 
     static void pack(Row row, int prefixBytes, ByteBuffer out) {
         int keyBytes = row.key().length - prefixBytes;
-        Varint.write(keyBytes, out);
-        Varint.write(row.value().length, out);
+        Varint.put(out, keyBytes);
+        Varint.put(out, row.value().length);
         out.put(row.key(), prefixBytes, keyBytes).put(row.value());
     }
 
@@ -103,10 +104,10 @@ final class Leaf implements Node {
         void next() {
             start = end;
             if (exists()) {
-                int keyBytes = Varint.read(bytes, start);
-                int secondLength = start + Varint.size(keyBytes);
-                int valueBytes = Varint.read(bytes, secondLength);
-                keyStart = secondLength + Varint.size(valueBytes);
+                int keyBytes = (int) Varint.get(bytes, start);
+                int secondLength = start + Varint.bytes(keyBytes);
+                int valueBytes = (int) Varint.get(bytes, secondLength);
+                keyStart = secondLength + Varint.bytes(valueBytes);
                 valueStart = keyStart + keyBytes;
                 end = valueStart + valueBytes;
             }

@@ -2,6 +2,7 @@ package dev.pando.sqlite.internal.changes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.core.encoding.Varint;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -168,14 +169,8 @@ public final class Changes {
         reserve(bytes.length).put(bytes);
     }
 
-    /** Writes unsigned LEB128. */
     private void putNumber(long number) {
-        long rest = number;
-        while ((rest >>> 7) != 0) {
-            reserve(1).put((byte) (rest | 0x80));
-            rest >>>= 7;
-        }
-        reserve(1).put((byte) rest);
+        Varint.put(reserve(Varint.bytes(number)), number);
     }
 
     private ByteBuffer reserve(int bytes) {

@@ -2,6 +2,7 @@ package dev.pando.sqlite.internal.changes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.core.encoding.Varint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,13 +33,13 @@ public final class ChangesReader {
             throw new IllegalArgumentException(
                     "The SQLite changes have the unknown format " + format + ". Upgrade Pando on this member.");
         }
-        hasForeignKeys = readNumber() != 0;
+        hasForeignKeys = Varint.get(buffer) != 0;
         code = format == Changes.STATEMENTS ? null : readCode();
     }
 
     private SqlCode readCode() {
         String sqliteVersion = (String) Objects.requireNonNull(readValue());
-        return new SqlCode(sqliteVersion, readNumber() != 0);
+        return new SqlCode(sqliteVersion, Varint.get(buffer) != 0);
     }
 
     /** Returns whether the changes have the format {@link Changes#DATED_STATEMENTS}. */
@@ -62,20 +63,20 @@ public final class ChangesReader {
     public Write next() {
         String sql = readSql();
         List<@Nullable Object> values = new ArrayList<>();
-        for (long left = readNumber(); left > 0; left--) {
+        for (long left = Varint.get(buffer); left > 0; left--) {
             values.add(readValue());
         }
-        int flags = (int) readNumber();
+        int flags = (int) Varint.get(buffer);
         Long lastRowId = null;
         Inputs inputs = Inputs.forReplay();
         if (isDated && (flags & Changes.HAS_DATE) != 0) {
-            inputs.recordDate(readNumber());
+            inputs.recordDate(Varint.get(buffer));
         }
         if (code == null || (flags & Changes.HAS_INPUTS) != 0) {
             lastRowId = (Long) readValue();
             readInto(inputs);
         }
-        long changedRows = readNumber();
+        long changedRows = Varint.get(buffer);
         boolean isSampled = (flags & Changes.IS_SAMPLED) != 0;
         boolean hasChecksum = code != null && (flags & Changes.LACKS_CHECKSUM) == 0;
         RowChecksum checksum = hasChecksum ? new RowChecksum(buffer.getInt(), isSampled) : null;
@@ -92,7 +93,7 @@ public final class ChangesReader {
 
     private void readInto(Inputs inputs) {
         inputs.seed = (byte[]) readValue();
-        for (long left = readNumber(); left > 0; left--) {
+        for (long left = Varint.get(buffer); left > 0; left--) {
             String call = (String) Objects.requireNonNull(readValue());
             inputs.results.put(call, readValue());
         }
@@ -112,7 +113,7 @@ public final class ChangesReader {
         byte type = buffer.get();
         return switch (type) {
             case Changes.NULL -> null;
-            case Changes.INTEGER -> Long.valueOf(readNumber());
+            case Changes.INTEGER -> Long.valueOf(Varint.get(buffer));
             case Changes.REAL -> Double.valueOf(buffer.getDouble());
             case Changes.TEXT -> new String(readBytes(), UTF_8);
             case Changes.BLOB -> readBytes();
@@ -122,20 +123,9 @@ public final class ChangesReader {
     }
 
     private byte[] readBytes() {
-        long length = Objects.checkIndex(readNumber(), buffer.remaining() + 1L);
+        long length = Objects.checkIndex(Varint.get(buffer), buffer.remaining() + 1L);
         byte[] bytes = new byte[(int) length];
         buffer.get(bytes);
         return bytes;
-    }
-
-    private long readNumber() {
-        long number = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = buffer.get();
-            number |= (next & 0x7FL) << shift;
-            if (next >= 0) {
-                return number;
-            }
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.format;
 
+import dev.pando.core.encoding.Varint;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.InvalidEntryException;
