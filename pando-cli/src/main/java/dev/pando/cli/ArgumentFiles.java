@@ -1,15 +1,13 @@
 package dev.pando.cli;
 
 import dev.pando.cli.options.PathConverter;
-import dev.pando.transport.tls.TextFiles;
+import dev.pando.core.encoding.Utf8Text;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StreamTokenizer;
 import java.io.StringReader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,8 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces each {@code @FILE} argument by the words in that file. The syntax is picocli's, whose own expansion has no
- * size limit and does not recognize a byte order mark.
+ * Replaces each {@code @FILE} argument by the words in that file, with picocli's syntax. picocli's own expansion also
+ * replaces keys and values after {@code --}, takes a byte order mark for part of a word, and silently changes text that
+ * is not UTF-8.
  */
 final class ArgumentFiles {
     private static final int MAX_MIB = 4;
@@ -41,7 +40,7 @@ final class ArgumentFiles {
      * Returns the expanded arguments. A leading {@code @@} stands for {@code @}, and an argument that names no readable
      * file stays as it is.
      *
-     * @throws IOException if reading fails, the files are too large or one is {@code -}; the message is for the user
+     * @throws IOException if a file is unusable, or the files are too large; the message is for the user
      */
     static String[] expand(String... arguments) throws IOException {
         return new ArgumentFiles(null).addAll(arguments);
@@ -86,14 +85,14 @@ final class ArgumentFiles {
         if (file == null || !file.canRead()) {
             expanded.add(isEscaped ? word.substring(1) : word);
         } else if (included.add(file.getAbsoluteFile())) {
-            StreamTokenizer words = wordsOf(decode(read(file)));
+            StreamTokenizer words = wordsOf(read(file));
             while (words.nextToken() != StreamTokenizer.TT_EOF) {
                 add(words.sval);
             }
         }
     }
 
-    private byte[] read(File file) throws IOException {
+    private String read(File file) throws IOException {
         byte[] bytes;
         try (InputStream in = new FileInputStream(file)) {
             bytes = in.readNBytes(remainingBytes + 1);
@@ -104,7 +103,11 @@ final class ArgumentFiles {
         if (remainingBytes < 0) {
             throw unusable(file, "exceeds the limit of " + MAX_MIB + " MiB for all argument files", null);
         }
-        return bytes;
+        try {
+            return Utf8Text.decode(bytes, "the argument file " + file);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private IOException unusable(File file, String why, @Nullable IOException cause) {
@@ -117,13 +120,6 @@ final class ArgumentFiles {
         return storeCommand == null
                 ? "@@ for an argument that starts with @"
                 : "-- before a key or value that starts with @";
-    }
-
-    /** Uses the default character set unless the file is marked as Unicode, so that a path keeps its bytes. */
-    private static String decode(byte[] bytes) {
-        boolean isUnicode = !TextFiles.charsetOf(bytes).equals(StandardCharsets.UTF_8)
-                || new String(bytes, StandardCharsets.UTF_8).startsWith("\ufeff");
-        return isUnicode ? TextFiles.decode(bytes) : new String(bytes, Charset.defaultCharset());
     }
 
     /** White space separates words unless it is quoted, and {@code #} starts a comment. */

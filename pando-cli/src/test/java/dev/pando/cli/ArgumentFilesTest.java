@@ -24,10 +24,18 @@ final class ArgumentFilesTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aFileMayHaveAByteOrderMark(String charset) throws IOException {
-        Path file = Files.writeString(
-                folder.resolve("options"), "\ufeff--via a:1\r\n--timeout 2s\r\n", Charset.forName(charset));
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void aFileThatIsNotUtf8IsAUsageError(Charset charset) throws IOException {
+        Path file = Files.writeString(folder.resolve("options"), "--data grün", charset);
+
+        assertThat(cli.run("recover", "@" + file)).isEqualTo(2);
+
+        assertThat(cli.err()).contains(file + " is not UTF-8 text", "Save it as UTF-8");
+    }
+
+    @Test
+    void aFileMayHaveAByteOrderMark() throws IOException {
+        Path file = Files.writeString(folder.resolve("options"), "\ufeff--via a:1\r\n--timeout 2s\r\n");
 
         assertThat(cli.run("members", "@" + file)).as(cli.err()).isZero();
 

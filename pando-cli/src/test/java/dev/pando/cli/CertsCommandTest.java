@@ -1,6 +1,5 @@
 package dev.pando.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -364,7 +363,7 @@ final class CertsCommandTest {
 
         cli.run("certs", "x", "--out", folder.resolve("other").toString());
         String both = Files.readString(folder.resolve("other/ca.crt")) + Files.readString(trusted);
-        Files.writeString(trusted, both.replace("\n", " \r\n"), UTF_16);
+        Files.writeString(trusted, "\ufeff" + both.replace("\n", " \r\n"));
         certs("b");
         certificate("member-b").verify(authority.getPublicKey());
     }

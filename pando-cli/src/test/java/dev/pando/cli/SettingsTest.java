@@ -208,10 +208,7 @@ final class SettingsTest {
                 "export PANDO_VIA='a:1,b:2'\nPANDO_TLS_NAME=n"
             })
     void theFileIsReadAsPeopleWriteIt(String text) throws IOException {
-        Path file = configure(text);
-        assertThat(values("status", "via tls-name")).containsExactly(List.of("a:1", "b:2"), "n");
-
-        Files.writeString(file, text, UTF_16LE);
+        configure(text);
         assertThat(values("status", "via tls-name")).containsExactly(List.of("a:1", "b:2"), "n");
     }
 
@@ -299,10 +296,10 @@ final class SettingsTest {
     void anUnusableFileIsRejected() throws IOException {
         Path file = configure("#".repeat(65 << 10));
         assertRejected("(from PANDO_CONFIG) exceeds 64 KiB");
-        Files.write(file, new byte[] {'P', 'K', 3, 4, 0, 0, 0, 0});
-        assertRejected("(from PANDO_CONFIG) is not text");
+        Files.writeString(file, "data = d", UTF_16LE);
+        assertRejected("(from PANDO_CONFIG) is not UTF-8 text: it has zero bytes");
         Files.writeString(file, "data = größe", ISO_8859_1);
-        assertRejected(file + ":1: the value is not valid UTF-8");
+        assertRejected("(from PANDO_CONFIG) is not UTF-8 text. Save it as UTF-8");
         Files.delete(file);
         assertRejected(file + " (from PANDO_CONFIG) does not exist");
         Files.createDirectory(file);

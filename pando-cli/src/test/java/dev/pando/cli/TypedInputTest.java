@@ -119,14 +119,24 @@ final class TypedInputTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-16LE, false", "UTF-16BE, false"})
-    void scriptsAndTokenFilesMayBeSavedOnWindows(Charset charset, boolean hasBom) throws IOException {
-        String bom = hasBom ? "\ufeff" : "";
-        byte[] script = (bom + "append grün\r\n\r\nappend \u0a0d\u010a\rappend last").getBytes(charset);
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "ISO-8859-1"})
+    void scriptsAndTokenFilesInAnotherEncodingAreRejected(Charset charset) {
+        assertThat(cli.in("append grün\r\n".getBytes(charset)).run("shell", "--via", "h:1"))
+                .isEqualTo(2);
+        assertThat(cli.err()).contains("Save it as UTF-8");
+        assertThat(cluster.payloads()).isEmpty();
+
+        assertThatThrownBy(() -> token("0123456789abcdef\u00a0".getBytes(charset)))
+                .hasMessageContaining("Save it as UTF-8");
+    }
+
+    @Test
+    void scriptsAndTokenFilesMayBeSavedOnWindows() throws IOException {
+        byte[] script = "\ufeffappend grün\r\n\r\nappend \u0a0d\u010a\rappend last".getBytes(UTF_8);
         assertThat(cli.in(script).run("shell", "--via", "h:1")).as(cli.err()).isZero();
         assertThat(cluster.payloads()).containsExactly("grün", "\u0a0d\u010a", "last");
 
-        HttpOptions options = token((bom + "\r\n 0123456789abcdef\u00a0\r\nignored\r\n").getBytes(charset));
+        HttpOptions options = token("\ufeff\r\n 0123456789abcdef\u00a0\r\nignored\r\n".getBytes(UTF_8));
         // The options do not reveal their token, but they reject a second one that equals it.
         assertThatThrownBy(() -> options.readToken("0123456789abcdef")).hasMessageContaining("are the same");
     }
@@ -147,7 +157,8 @@ final class TypedInputTest {
 
         assertThat(cluster.payloads()).containsExactly("a");
         assertThat(cli.err())
-                .isEqualTo("pando shell: line 2 is not valid UTF-8 and was not run; save the script as UTF-8\n");
+                .isEqualTo(
+                        "pando shell: line 2 was not run, because the script is not UTF-8 text. Save it as UTF-8.\n");
     }
 
     @Test

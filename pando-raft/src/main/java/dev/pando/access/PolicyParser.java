@@ -2,8 +2,8 @@ package dev.pando.access;
 
 import dev.pando.AccessRole;
 import dev.pando.Authorizer;
+import dev.pando.core.encoding.Utf8Text;
 import dev.pando.transport.Principal;
-import dev.pando.transport.tls.TextFiles;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +67,7 @@ public final class PolicyParser {
             throw new PolicyException("The access file " + source + " is larger than the limit of 4 MiB.");
         }
         PolicyParser parser = new PolicyParser();
-        Iterator<String> lines = TextFiles.decode(content).lines().iterator();
+        Iterator<String> lines = textOf(source, content).lines().iterator();
         for (int number = 1; lines.hasNext(); number++) {
             try {
                 parser.parseLine(number, lines.next());
@@ -86,10 +86,17 @@ public final class PolicyParser {
                 parser.grants, parser.tokenNamesByDigest, parser.denied, isEnforced, parser.auditsWrites, remarks);
     }
 
+    /** A crash can leave zeros in place of the file's end. Decoding rejects them, so no deny line is lost unnoticed. */
+    private static String textOf(String source, byte[] content) throws PolicyException {
+        try {
+            return Utf8Text.decode(content, "The access file " + source);
+        } catch (IllegalArgumentException e) {
+            throw new PolicyException(String.valueOf(e.getMessage()));
+        }
+    }
+
     private void parseLine(int number, String line) {
         require(line.length() <= MAX_LINE_LENGTH, "A line may have at most 4,096 characters.");
-        // A crash can leave zeros in place of the file's end. A comment must not hide the loss of later deny lines.
-        require(line.indexOf(0) < 0, "The line contains the invisible character U+0000. The file may be corrupt.");
         PolicyWords.Line parts = PolicyWords.split(line);
         checkComment(number, parts.comment());
         List<String> words = parts.words();

@@ -66,12 +66,23 @@ final class PolicyParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void wayOfSavingDoesNotChangeThePolicy(String charset) throws Exception {
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void anotherEncodingThanUtf8IsRejected(Charset charset) {
+        assertThatThrownBy(() -> PolicyParser.parse("policy", "deny cert:jürgen".getBytes(charset)))
+                .isInstanceOf(PolicyException.class)
+                .hasMessageContaining("Save it as UTF-8");
+    }
+
+    @Test
+    void zerosAfterACommentAreRejected() {
+        assertThatThrownBy(() -> parse("mode enforce\n# truncated\0\0")).hasMessageContaining("corrupt");
+    }
+
+    @Test
+    void wayOfSavingDoesNotChangeThePolicy() throws Exception {
         String saved = "\ufeff# \"teams\r\n\r\n\tDENY\u00a0cert:old \r Grant\t\"cert:team\"  WRITE a/* # comment\r\n";
 
-        String hash = PolicyParser.parse("policy", saved.getBytes(Charset.forName(charset)))
-                .hash();
+        String hash = parse(saved).hash();
 
         assertThat(hash)
                 .isEqualTo(parse("grant cert:team write a\ndeny cert:old").hash());
@@ -145,7 +156,6 @@ final class PolicyParserTest {
                 "deny \"cert:a",
                 "mode audit",
                 "mode off",
-                "# truncated\0\0",
                 "audit"
             })
     void mistakeNamesItsLineWithoutQuotingIt(String line) {

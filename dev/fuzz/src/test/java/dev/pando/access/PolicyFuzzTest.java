@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.AccessRole;
 import dev.pando.Authorizer;
+import dev.pando.core.encoding.Utf8Text;
 import dev.pando.transport.Principal;
-import dev.pando.transport.tls.TextFiles;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +25,7 @@ final class PolicyFuzzTest {
         try {
             policy = PolicyParser.parse("policy", bytes);
         } catch (PolicyException expected) { // any other exception is a bug
-            assertThat(expected.getMessage()).containsAnyOf("in line ", "no statements", "larger than");
+            assertThat(expected.getMessage()).containsAnyOf("in line ", "no statements", "larger than", "not UTF-8");
             return;
         }
         assertThat(policy.allows(WITHOUT_COMMON_NAME, AccessRole.MONITOR, Authorizer.ANY, Authorizer.ANY))
@@ -40,7 +40,8 @@ final class PolicyFuzzTest {
     }
 
     private static byte[] reversedWithCrlf(byte[] bytes) {
-        List<String> lines = new ArrayList<>(TextFiles.decode(bytes).lines().toList());
+        List<String> lines =
+                new ArrayList<>(Utf8Text.decode(bytes, "policy").lines().toList());
         Collections.reverse(lines);
         return ("\ufeff# reversed\r\n" + String.join("\r\n", lines)).getBytes(UTF_8);
     }

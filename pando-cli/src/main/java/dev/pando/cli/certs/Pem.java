@@ -2,7 +2,7 @@ package dev.pando.cli.certs;
 
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.transport.tls.TextFiles;
+import dev.pando.core.encoding.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -62,13 +62,14 @@ public final class Pem {
             throw new CommandException(file + " is a directory; expected a PEM file");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return TextFiles.decode(in.readNBytes(MAX_FILE_BYTES))
-                    .replace("\0", "")
+            return Utf8Text.decode(in.readNBytes(MAX_FILE_BYTES), "the PEM file " + file)
                     .replace("\ufeff", "")
                     .replace('\u00a0', ' ')
                     .lines()
                     .map(String::strip)
                     .collect(Collectors.joining("\n"));
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }
     }
 }

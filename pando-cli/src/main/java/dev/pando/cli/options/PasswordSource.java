@@ -1,6 +1,6 @@
 package dev.pando.cli.options;
 
-import dev.pando.transport.tls.TextFiles;
+import dev.pando.core.encoding.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -45,12 +45,19 @@ final class PasswordSource {
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read the password from " + file + ": " + e, e);
         }
-        String text = TextFiles.decode(bytes);
-        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-        if (bytes.length > MAX_BYTES || lines.size() > 1 || text.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException(file
-                    + " is not a password file: it must have one line of text, up to 4 KiB, with only the password");
+        if (bytes.length > MAX_BYTES) {
+            throw notAPassword(file);
         }
-        return lines.isEmpty() ? new char[0] : lines.get(0).toCharArray();
+        String text = Utf8Text.decode(bytes, "the password file " + file);
+        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+        if (lines.size() > 1) {
+            throw notAPassword(file);
+        }
+        return lines.isEmpty() ? new char[0] : lines.getFirst().toCharArray();
+    }
+
+    private static IllegalArgumentException notAPassword(Path file) {
+        return new IllegalArgumentException(
+                file + " is not a password file: it must have one line of text, up to 4 KiB, with only the password");
     }
 }

@@ -11,12 +11,10 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.core.encoding.Utf8Text;
 import dev.pando.internal.format.MachineState;
 import dev.pando.service.tools.RemoteService;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -78,11 +76,11 @@ abstract class ServiceCommand extends DataCommand {
         if (!argument.equals("-")) {
             return argument;
         }
+        byte[] bytes = readValue(MAX_INPUT_BYTES);
         try {
-            ByteBuffer bytes = ByteBuffer.wrap(readValue(MAX_INPUT_BYTES));
-            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().replaceFirst("^\ufeff", "");
-        } catch (CharacterCodingException e) {
-            throw usageError("standard input is not UTF-8 text; save it as UTF-8");
+            return Utf8Text.decode(bytes, "standard input");
+        } catch (IllegalArgumentException e) {
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 

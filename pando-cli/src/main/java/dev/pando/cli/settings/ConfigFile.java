@@ -1,7 +1,7 @@
 package dev.pando.cli.settings;
 
 import dev.pando.cli.options.PathConverter;
-import dev.pando.transport.tls.TextFiles;
+import dev.pando.core.encoding.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -60,25 +60,21 @@ final class ConfigFile {
     }
 
     private static String textOf(Path file, String origin) {
-        String subject = "the configuration file " + file + " (from " + origin + ") ";
+        String subject = "the configuration file " + file + " (from " + origin + ")";
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes((MAX_KIB << 10) + 1);
         } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException(subject + "does not exist", e);
+            throw new IllegalArgumentException(subject + " does not exist", e);
         } catch (AccessDeniedException e) {
-            throw new IllegalArgumentException(subject + "cannot be read; check its permissions", e);
+            throw new IllegalArgumentException(subject + " cannot be read; check its permissions", e);
         } catch (IOException e) {
-            throw new IllegalArgumentException(subject + "cannot be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException(subject + " cannot be read: " + e.getMessage(), e);
         }
         if (bytes.length > MAX_KIB << 10) {
-            throw new IllegalArgumentException(subject + "exceeds " + MAX_KIB + " KiB; check its name");
+            throw new IllegalArgumentException(subject + " exceeds " + MAX_KIB + " KiB; check its name");
         }
-        String text = TextFiles.decode(bytes);
-        if (text.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException(subject + "is not text; check its name");
-        }
-        return text;
+        return Utf8Text.decode(bytes, subject);
     }
 
     private Map<String, Setting> parse() {
@@ -97,9 +93,6 @@ final class ConfigFile {
                         origin + ": '" + key + "' has no value; write `" + key + " = VALUE`");
             }
             String value = isBare ? "true" : continued(withoutComment(assignment.group("value")));
-            if (value.indexOf('\ufffd') >= 0) {
-                throw new IllegalArgumentException(origin + ": the value is not valid UTF-8; save the file as UTF-8");
-            }
             Setting earlier = settings.put(key, new Setting(value, origin, directory));
             if (earlier != null) {
                 throw new IllegalArgumentException(origin + ": '" + key + "' is already set at " + earlier.origin()

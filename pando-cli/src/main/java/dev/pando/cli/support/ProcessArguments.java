@@ -67,7 +67,7 @@ public final class ProcessArguments {
                 .toList();
     }
 
-    /** @throws CommandException if an argument has lost bytes to the locale, such as one from an argument file */
+    /** @throws CommandException if an argument has lost bytes to the locale */
     public static void checkDecoded(List<String> arguments) {
         if (!localeCharset().equals(StandardCharsets.UTF_8)
                 && arguments.stream().anyMatch(ProcessArguments::hasReplacement)) {

@@ -1,9 +1,9 @@
 package dev.pando.http.access;
 
 import dev.pando.access.AuditLog;
+import dev.pando.core.encoding.Utf8Text;
 import dev.pando.http.connection.BlockingExecutors;
 import dev.pando.http.problem.Failures;
-import dev.pando.transport.tls.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -110,7 +110,9 @@ public final class TokenFiles {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] start = in.readNBytes(MAX_BYTES);
             // Unlike strip(), the pattern also covers non-breaking spaces.
-            String text = TextFiles.decode(start).replaceAll("\\h", " ").stripLeading();
+            String text = Utf8Text.decode(start, "the token file " + file)
+                    .replaceAll("\\h", " ")
+                    .stripLeading();
             String line = text.lines().findFirst().orElse("");
             boolean mayBeTruncated = start.length == MAX_BYTES && line.equals(text);
             if (mayBeTruncated) {

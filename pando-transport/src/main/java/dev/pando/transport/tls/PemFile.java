@@ -1,5 +1,6 @@
 package dev.pando.transport.tls;
 
+import dev.pando.core.encoding.Utf8Text;
 import dev.pando.transport.internal.Failures;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -16,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A PEM file (RFC 7468) in UTF-8 or UTF-16: blocks between BEGIN and END lines, with any text around them.
+ * A PEM file (RFC 7468) in UTF-8: blocks between BEGIN and END lines, with any text around them.
  *
  * @param path the file's path, for messages
  * @param content the file's bytes, from a single read
@@ -55,12 +56,18 @@ record PemFile(Path path, ByteBuffer content) {
         return new PemFile(path, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
     }
 
-    List<Block> blocks() {
+    private String text() throws UnusableFileException {
         byte[] bytes = new byte[content.remaining()];
         content.duplicate().get(bytes);
-        // NULs remain where UTF-16 was appended to a UTF-8 file, and no-break spaces where a web page was copied.
-        Matcher matcher =
-                BLOCK.matcher(TextFiles.decode(bytes).replace("\0", "").replace('\u00a0', ' '));
+        try {
+            return Utf8Text.decode(bytes, "The PEM file " + path);
+        } catch (IllegalArgumentException e) {
+            throw new UnusableFileException(e.getMessage() + " If it is in DER format, convert it to PEM.", e);
+        }
+    }
+
+    List<Block> blocks() throws UnusableFileException {
+        Matcher matcher = BLOCK.matcher(text().replace('\u00a0', ' ')); // text from a web page has no-break spaces
         List<Block> blocks = new ArrayList<>();
         while (matcher.find()) {
             blocks.add(new Block(matcher.group(1), matcher.group(2)));

@@ -1,12 +1,12 @@
 package dev.pando.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,14 +60,13 @@ final class CredentialFilesTest {
         assertThat(new CredentialFiles(options, "localhost").refresh()).isFalse();
     }
 
-    @ParameterizedTest
-    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false", "UTF-16BE,false"})
-    void filesMayBeSavedOnWindows(Charset charset, boolean hasBom) throws IOException, UnusableFileException {
+    @Test
+    void filesMayBeSavedOnWindows() throws IOException, UnusableFileException {
         TlsOptions options = member();
         var certificates = PemFile.read(options.certificate()).certificates();
         for (Path file : List.of(options.certificate(), options.key(), options.authorities())) {
             String text = Files.readString(file).replaceAll("\\R", "\r\n");
-            Files.writeString(file, (hasBom ? "\ufeff" : "") + text, charset);
+            Files.writeString(file, "\ufeff" + text);
         }
 
         assertThat(new CredentialFiles(options, "localhost").refresh()).isFalse();
@@ -75,11 +74,12 @@ final class CredentialFilesTest {
     }
 
     @Test
-    void aCertificateAppendedInUtf16IsNotSkipped() throws IOException, UnusableFileException {
+    void aCertificateAppendedInUtf16IsNotSkipped() throws IOException {
         Path bundle = Files.writeString(directory.resolve("bundle.pem"), CA.certificate());
         Files.writeString(bundle, CA.certificate(), StandardCharsets.UTF_16LE, StandardOpenOption.APPEND);
 
-        assertThat(PemFile.read(bundle).certificates()).hasSize(2);
+        assertThatThrownBy(() -> PemFile.read(bundle).certificates())
+                .hasMessageContainingAll(bundle.toString(), "Save it as UTF-8");
     }
 
     @Test

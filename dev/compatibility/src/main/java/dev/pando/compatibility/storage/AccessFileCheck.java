@@ -1,7 +1,5 @@
 package dev.pando.compatibility.storage;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
@@ -83,7 +81,7 @@ public final class AccessFileCheck implements Check {
         Path policy = writePolicy(sandbox.cli(release), sandbox);
         Path auditing = sandbox.path("audit.policy");
         String auditingText = Files.readString(policy).replace("mode enforce", "mode audit");
-        Files.writeString(auditing, auditingText.replace("\n", "\r\n"), UTF_16);
+        Files.writeString(auditing, "\ufeff" + auditingText.replace("\n", "\r\n"));
 
         List<String> problems = new ArrayList<>();
         for (Path file : List.of(policy, auditing)) {

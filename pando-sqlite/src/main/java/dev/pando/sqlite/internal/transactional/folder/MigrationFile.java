@@ -1,11 +1,7 @@
 package dev.pando.sqlite.internal.transactional.folder;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.pando.core.encoding.Utf8Text;
 import dev.pando.sqlite.internal.sql.SqlText;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -34,13 +30,11 @@ final class MigrationFile {
     /** Makes goose replace environment variables, also those without braces. */
     private static final Pattern SUBSTITUTION = Pattern.compile("(?im)^\\s*--\\s*\\+goose\\s+ENVSUB\\s+ON\\b");
 
-    private static final String UNDECODABLE = "\uFFFD";
-
     private MigrationFile() {}
 
     /** Throws an {@link IllegalArgumentException} if the file could be misread. */
     static String sqlOf(byte[] content) {
-        String text = decode(content).replaceFirst("^\uFEFF", "");
+        String text = Utf8Text.decode(content, "It");
         boolean hasLineFeeds = text.contains("\n"); // only a line feed ends a comment for SQLite
         String upSections = upSectionsOf(hasLineFeeds ? text : text.replace('\r', '\n'));
         if (SUBSTITUTION.matcher(text).find()) {
@@ -56,22 +50,6 @@ final class MigrationFile {
             boolean endsStatement = STATEMENT_END.matcher(match.group()).lookingAt();
             return endsStatement ? ";$0" : "$0";
         });
-    }
-
-    /** PowerShell redirects output as UTF-16 with a byte order mark. */
-    private static String decode(byte[] content) {
-        int mark = content.length < 2 ? 0 : ByteBuffer.wrap(content).getChar();
-        boolean isUtf16 = mark == 0xFEFF || mark == 0xFFFE;
-        String text = new String(content, isUtf16 ? StandardCharsets.UTF_16 : UTF_8);
-        boolean isValid = isUtf16 || Arrays.equals(text.getBytes(UTF_8), content);
-        if (text.contains("\0") || (!isValid && hasUndecodableToken(text))) {
-            throw new IllegalArgumentException("It is not UTF-8 text. Save it as UTF-8.");
-        }
-        return text;
-    }
-
-    private static boolean hasUndecodableToken(String sql) {
-        return SqlText.statements(sql).stream().flatMap(List::stream).anyMatch(token -> token.contains(UNDECODABLE));
     }
 
     private static String upSectionsOf(String text) {

@@ -1,7 +1,6 @@
 package dev.pando.sqlite.internal.transactional.folder;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.pando.core.encoding.Utf8Text;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import dev.pando.sqlite.internal.migration.Script;
 import java.math.BigInteger;
@@ -107,7 +106,7 @@ public final class MigrationFolder {
 
     private List<String> orderByJournal(List<String> scripts, byte[] journal) {
         List<String> listed = JOURNAL_TAG
-                .matcher(new String(journal, UTF_8))
+                .matcher(Utf8Text.decode(journal, DRIZZLE_JOURNAL + " in " + location))
                 .results()
                 .map(tag -> tag.group(1) + ".sql")
                 .toList();

@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.sqlite.Sqlite;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
+import dev.pando.sqlite.internal.migration.Script;
 import dev.pando.sqlite.internal.sql.SqlText;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -119,14 +120,25 @@ final class MigrationFolderTest {
                 .containsExactly(List.of("A"), List.of("B"), List.of("C", quoted, "D"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void anotherEncodingThanUtf8IsRejected(Charset charset) {
+        assertThatThrownBy(() -> MigrationFile.sqlOf("A -- é".getBytes(charset)))
+                .hasMessageContaining("Save it as UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\uFEFF"})
+    void fileThatWasAppliedInUtf16KeepsItsChecksumInUtf8(String byteOrderMark) {
+        long storedChecksum = 2_029_086_637L;
+        String text = byteOrderMark + "-- größe\r\nINSERT INTO t VALUES ('é');\r\n";
+
+        assertThat(new Script(MigrationFile.sqlOf(text.getBytes(UTF_8))).checksum)
+                .isEqualTo(storedChecksum);
+    }
+
     @Test
-    void textIsReadCorrectlyOrRejected() {
-        assertThat(MigrationFile.sqlOf("\uFEFF'é'".getBytes(StandardCharsets.UTF_16LE)))
-                .isEqualTo("'é'");
-        assertThat(MigrationFile.sqlOf("A -- é".getBytes(StandardCharsets.ISO_8859_1)))
-                .startsWith("A");
-        assertThatThrownBy(() -> MigrationFile.sqlOf("'é'".getBytes(StandardCharsets.ISO_8859_1)))
-                .hasMessageContaining("UTF-8");
+    void downSectionWithoutAnUpSectionIsRejected() {
         assertThatThrownBy(() -> MigrationFile.sqlOf("A;\n-- Down\nB;".getBytes(UTF_8)))
                 .hasMessageContaining("may undo");
     }
