@@ -2,10 +2,10 @@ package dev.pando.cli;
 
 import dev.pando.cli.recipes.CounterCommand;
 import dev.pando.cli.recipes.QueueCommand;
-import dev.pando.cli.support.Typos;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jline.utils.Levenshtein;
 import picocli.CommandLine;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -29,8 +29,8 @@ final class CommandSuggestions {
 
     /**
      * Returns the synonyms of the unknown word, or else the names with the fewest typos, or else picocli's suggestions.
-     * picocli compares only the first letters of options. An extra parameter of a queue or counter command is probably
-     * the recipe's name.
+     * picocli alone finds neither {@code start} for {@code strat} nor {@code take} for {@code tkae}. An extra parameter
+     * of a queue or counter command is probably the recipe's name.
      */
     static List<String> of(UnmatchedArgumentException error) {
         Object command = error.getCommandLine().getCommand();
@@ -66,10 +66,11 @@ final class CommandSuggestions {
 
     private static List<String> nearest(String typed, List<String> names) {
         int allowedTypos = typed.replace("-", "").length() > 4 ? 2 : 1;
-        int fewestTypos =
-                names.stream().mapToInt(name -> Typos.distance(typed, name)).reduce(allowedTypos, Math::min);
+        int fewestTypos = names.stream()
+                .mapToInt(name -> Levenshtein.distance(typed, name))
+                .reduce(allowedTypos, Math::min);
         return names.stream()
-                .filter(name -> Typos.distance(typed, name) == fewestTypos)
+                .filter(name -> Levenshtein.distance(typed, name) == fewestTypos)
                 .toList();
     }
 }

@@ -4,7 +4,6 @@ import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.ConnectionOptions;
 import dev.pando.cli.options.NetworkOptions;
 import dev.pando.cli.options.OfflineOptions;
-import dev.pando.cli.support.Typos;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jline.utils.Levenshtein;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -201,7 +201,7 @@ public final class SettingKeys {
                                 options.keySet().stream()
                                         .filter(key -> Math.abs(key.length() - name.length()) <= allowedTypos
                                                 && contains(key)))
-                        .filter(key -> Typos.distance(name, key) <= allowedTypos);
+                        .filter(key -> Levenshtein.distance(name, key) <= allowedTypos);
     }
 
     /** Like {@link #misspelling}, but also accepts a key that starts or ends the same way. */
@@ -213,7 +213,7 @@ public final class SettingKeys {
     }
 
     private static Optional<String> nearest(String name, Stream<String> keys) {
-        return keys.min(Comparator.<String>comparingInt(key -> Typos.distance(name, key))
+        return keys.min(Comparator.<String>comparingInt(key -> Levenshtein.distance(name, key))
                 .thenComparing(Comparator.naturalOrder()));
     }
 
