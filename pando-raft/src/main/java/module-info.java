@@ -41,6 +41,7 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.argument to
             dev.pando.http,
+            dev.pando.jdbc,
             dev.pando.testkit;
     exports dev.pando.internal.call to
             dev.pando.testkit;

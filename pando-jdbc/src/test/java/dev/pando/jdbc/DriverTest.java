@@ -366,7 +366,7 @@ final class DriverTest {
     @CsvSource({
         "&lisen=:1, lisen is unknown",
         "&priority=2, already runs with other options",
-        "&busy_timeout=soon, busy_timeout needs a time"
+        "&busy_timeout=soon, busy_timeout is invalid"
     })
     void mistakeInTheUrlIsNamed(String parameters, String message) {
         assertThatThrownBy(() -> connect(parameters))

@@ -1,9 +1,11 @@
 package dev.pando.cli.options;
 
+import dev.pando.internal.argument.Quantities;
 import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Parses whole numbers: {@code 1000000}, {@code 1,000,000} as the CLI prints them, {@code 1_000_000}, {@code 1000k} or
@@ -35,11 +37,15 @@ public final class Counts {
     }
 
     private static long parse(String text, long min, long max) {
-        BigDecimal number = number(text);
-        if (Quantities.exceeds(number, max) || number.compareTo(BigDecimal.valueOf(min)) < 0) {
-            throw Quantities.invalid(text, "out of range; the number must be " + min + " to " + max);
+        try {
+            BigDecimal number = number(text);
+            if (Quantities.exceeds(number, max) || number.compareTo(BigDecimal.valueOf(min)) < 0) {
+                throw Quantities.invalid(text, "out of range; the number must be " + min + " to " + max);
+            }
+            return number.longValue();
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
         }
-        return number.longValue();
     }
 
     private static BigDecimal number(String text) {

@@ -5,6 +5,8 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.backup.InitialData;
 import dev.pando.backup.UsedFiles;
+import dev.pando.internal.argument.DurationSyntax;
+import dev.pando.internal.argument.SizeSyntax;
 import dev.pando.runtime.bootstrap.InitialBackup;
 import dev.pando.runtime.bootstrap.InitialFile;
 import dev.pando.runtime.bootstrap.NoNetwork;
@@ -21,8 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,9 +31,6 @@ import org.slf4j.LoggerFactory;
 final class MemberOptions {
     private static final Logger log = LoggerFactory.getLogger(MemberOptions.class);
 
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|)");
-    private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9})(?:([KM])i?B?|B|)");
-
     /** The options that each change one value of the {@link RaftOptions}. */
     private static final Map<String, Setter> SETTERS = Map.ofEntries(
             Map.entry("advertise", (options, name, value) -> options.advertise(value)),
@@ -41,9 +38,10 @@ final class MemberOptions {
             Map.entry("priority", (options, name, value) -> options.priority(Integer.parseInt(value))),
             Map.entry(
                     "max-protocol-level", (options, name, value) -> options.maxProtocolLevel(Integer.parseInt(value))),
-            Map.entry("election-timeout", (options, name, value) -> options.electionTimeout(durationOf(name, value))),
-            Map.entry("join-timeout", (options, name, value) -> options.joinTimeout(durationOf(name, value))),
-            Map.entry("max-entry-size", (options, name, value) -> options.maxEntryBytes(bytesOf(value))),
+            Map.entry(
+                    "election-timeout", (options, name, value) -> options.electionTimeout(DurationSyntax.parse(value))),
+            Map.entry("join-timeout", (options, name, value) -> options.joinTimeout(DurationSyntax.parse(value))),
+            Map.entry("max-entry-size", (options, name, value) -> options.maxEntryBytes(SizeSyntax.parseInt(value))),
             Map.entry("access-file", (options, name, value) -> options.accessFile(Path.of(value))),
             Map.entry("insecure", (options, name, value) -> isOn(name, value) ? options.insecure() : options),
             Map.entry("read-replica", (options, name, value) -> isOn(name, value) ? options.readReplica() : options),
@@ -70,8 +68,8 @@ final class MemberOptions {
 
     Duration lease() {
         Duration lease = durationOf("lease", values.getOrDefault("lease", "5s"));
-        if (lease.isZero()) {
-            throw new IllegalArgumentException("The option lease must be positive.");
+        if (lease.toMillis() == 0) {
+            throw new IllegalArgumentException("The option lease must be positive, and at least 1ms.");
         }
         return lease;
     }
@@ -88,8 +86,7 @@ final class MemberOptions {
             try {
                 options = setter == null ? options : setter.apply(options, option.getKey(), option.getValue());
             } catch (IllegalArgumentException | ArithmeticException e) {
-                throw new IllegalArgumentException(
-                        "The option " + option.getKey() + " is invalid. " + e.getMessage(), e);
+                throw invalid(option.getKey(), e);
             }
         }
         List<Path> files = TLS.stream()
@@ -213,28 +210,15 @@ final class MemberOptions {
         return !value.equalsIgnoreCase("false");
     }
 
-    /** A plain number counts milliseconds. */
     static Duration durationOf(String name, String value) {
-        Matcher matcher = DURATION.matcher(value.strip());
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException(
-                    "The option " + name + " needs a time such as 500ms, 5s or 2m, but is '" + value + "'.");
+        try {
+            return DurationSyntax.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw invalid(name, e);
         }
-        long amount = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "s" -> Duration.ofSeconds(amount);
-            case "m" -> Duration.ofMinutes(amount);
-            default -> Duration.ofMillis(amount);
-        };
     }
 
-    private static int bytesOf(String value) {
-        Matcher matcher = SIZE.matcher(value);
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("It needs a size such as 512KB or 4MB, but is '" + value + "'.");
-        }
-        String unit = matcher.group(2);
-        int shift = unit == null ? 0 : unit.equalsIgnoreCase("K") ? 10 : 20;
-        return Math.toIntExact(Long.parseLong(matcher.group(1)) << shift);
+    private static IllegalArgumentException invalid(String name, RuntimeException cause) {
+        return new IllegalArgumentException("The option " + name + " is invalid. " + cause.getMessage(), cause);
     }
 }

@@ -3,6 +3,8 @@ package dev.pando.jdbc.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -49,6 +51,21 @@ final class DriverUrlTest {
             """)
     void mistakeIsRejectedByName(String rest, String message) {
         assertThatThrownBy(() -> parse(rest, new Properties())).hasMessageContaining(message);
+    }
+
+    @Test
+    void timesAndSizesHaveTheSyntaxOfTheCli() {
+        DriverUrl url = parse(
+                "data?statement-timeout=1h&busy_timeout=1m30s&lease=1.5s&max-entry-size=1.5MiB&join-timeout=1d",
+                new Properties());
+        MemberOptions member = new MemberOptions(url.member());
+        RaftOptions options = member.applyTo(Raft.options(), url.directory());
+
+        assertThat(url.connection().statementTimeout()).isEqualTo(Duration.ofHours(1));
+        assertThat(url.connection().busyTimeout()).isEqualTo(Duration.ofSeconds(90));
+        assertThat(member.lease()).isEqualTo(Duration.ofMillis(1_500));
+        assertThat(options.maxEntryBytes()).isEqualTo(1_536 << 10);
+        assertThat(options.joinTimeout()).isEqualTo(Duration.ofDays(1));
     }
 
     @Test
