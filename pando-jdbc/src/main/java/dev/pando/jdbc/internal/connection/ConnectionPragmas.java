@@ -5,18 +5,16 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The pragmas that belong to one connection of the driver. Snapshots and the writing connection are shared, so they
  * cannot hold them. One thread uses it at a time.
  */
 final class ConnectionPragmas {
-    private static final Pattern READ = Pattern.compile(
-            "(?i)PRAGMA\\s+(?:\\w+\\.)?(foreign_keys|recursive_triggers|legacy_alter_table|busy_timeout)\\s*;?");
+    private static final List<Setting> OWN_SETTINGS = List.of(Setting.RECURSIVE_TRIGGERS, Setting.LEGACY_ALTER_TABLE);
 
     private final CallLimits limits;
 
@@ -48,23 +46,27 @@ final class ConnectionPragmas {
 
     /** Runs a {@link ParsedSql.Kind#REPORT} if it concerns one of these pragmas, and returns its result. */
     Optional<Rows> run(ParsedSql report) {
-        Matcher pragma = READ.matcher(report.text());
-        if (!pragma.matches()) {
-            return Optional.empty();
+        if (report.reportsPragma("BUSY_TIMEOUT")) {
+            return Optional.of(runBusyTimeout(report.argument()));
         }
-        String name = pragma.group(1).toLowerCase(Locale.ROOT);
-        if (!name.equals("busy_timeout")) {
-            return Optional.of(Rows.ofInteger(name, isOn(name) ? 1 : 0));
+        if (report.reportsPragma("FOREIGN_KEYS")) {
+            return Optional.of(rowOf("FOREIGN_KEYS", hasForeignKeys));
         }
-        if (!report.argument().isEmpty()) {
-            limits.setBusyTimeout(Duration.ofMillis(Math.max(0, Long.parseLong(report.argument()))));
-        }
-        return Optional.of(Rows.ofInteger("timeout", limits.busyTimeout().toMillis()));
+        return OWN_SETTINGS.stream()
+                .filter(setting -> report.reportsPragma(setting.name()))
+                .findFirst()
+                .map(setting -> rowOf(setting.name(), setting.isOnIn(settings)));
     }
 
-    private boolean isOn(String pragma) {
-        return pragma.equals("foreign_keys")
-                ? hasForeignKeys
-                : Setting.valueOf(pragma.toUpperCase(Locale.ROOT)).isOnIn(settings);
+    /** @param assignedMs empty if the pragma only reads */
+    private Rows runBusyTimeout(String assignedMs) {
+        if (!assignedMs.isEmpty()) {
+            limits.setBusyTimeout(Duration.ofMillis(Math.max(0, Long.parseLong(assignedMs))));
+        }
+        return Rows.ofInteger("timeout", limits.busyTimeout().toMillis());
+    }
+
+    private static Rows rowOf(String pragma, boolean isOn) {
+        return Rows.ofInteger(pragma.toLowerCase(Locale.ROOT), isOn ? 1 : 0);
     }
 }

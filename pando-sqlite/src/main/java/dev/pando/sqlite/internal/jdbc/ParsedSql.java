@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param text what SQLite compiles, which may be a replacement for the handler's SQL
  * @param argument the name of a savepoint or a setting, the value that a pragma assigns, or {@code IMMEDIATE} for a
  *     {@code BEGIN} that locks; otherwise empty
- * @param names the words and quoted names in a write, and any table of FTS5 options that it changes, in upper case
+ * @param names the words and quoted names in a write, and any table of FTS5 options that it changes; or the
+ *     name of a pragma that reports a value. In upper case
  * @param objection why no handler may run the statement; null if it is allowed
  */
 public record ParsedSql(
@@ -54,6 +55,11 @@ public record ParsedSql(
         return new ParsedSql(kind, text, argument, Set.of(), null);
     }
 
+    /** Returns a pragma that reports a value, possibly after assigning the argument. */
+    public static ParsedSql pragma(String text, String name, String argument) {
+        return new ParsedSql(Kind.REPORT, text, argument, Set.of(name), null);
+    }
+
     /** Returns a statement whose own text must not be compiled, because compiling a pragma already applies it. */
     public static ParsedSql withoutText(Kind kind, String argument) {
         return of(kind, "RELEASE pando_nothing", argument);
@@ -65,6 +71,11 @@ public record ParsedSql(
 
     public static ParsedSql rejected(String objection) {
         return new ParsedSql(Kind.IGNORED, ignored().text, "", Set.of(), objection);
+    }
+
+    /** @param name in upper case */
+    public boolean reportsPragma(String name) {
+        return kind == Kind.REPORT && names.contains(name);
     }
 
     public boolean isDml() {

@@ -76,7 +76,7 @@ final class Pragmas {
             return ParsedSql.of(Kind.QUERY_ONLY, "SELECT 0 AS query_only", "");
         }
         if (REPORTS.contains(name) || !hasValue) {
-            return ParsedSql.of(Kind.REPORT, text, "");
+            return ParsedSql.pragma(text, name, "");
         }
         if (!isAssignment(rest)) {
             return rejected(name, "has a syntax error. Give it one value, and end it with a semicolon");
@@ -126,8 +126,8 @@ final class Pragmas {
             case "DEFER_FOREIGN_KEYS", "LEGACY_ALTER_TABLE", "RECURSIVE_TRIGGERS" ->
                 ParsedSql.withoutText(isOn ? Kind.SWITCH_ON : Kind.SWITCH_OFF, name);
             case "QUERY_ONLY" -> ParsedSql.withoutText(Kind.QUERY_ONLY, Boolean.toString(isOn));
-            case "BUSY_TIMEOUT" -> ParsedSql.of(Kind.REPORT, "PRAGMA " + name, value);
-            default -> ECHOED.contains(name) ? ParsedSql.of(Kind.REPORT, "PRAGMA " + name, "") : ParsedSql.ignored();
+            case "BUSY_TIMEOUT" -> ParsedSql.pragma("PRAGMA " + name, name, value);
+            default -> ECHOED.contains(name) ? ParsedSql.pragma("PRAGMA " + name, name, "") : ParsedSql.ignored();
         };
     }
 
