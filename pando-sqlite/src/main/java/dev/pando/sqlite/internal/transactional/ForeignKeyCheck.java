@@ -1,5 +1,9 @@
 package dev.pando.sqlite.internal.transactional;
 
+import static org.sqlite.SQLiteUpdateListener.Type.DELETE;
+import static org.sqlite.SQLiteUpdateListener.Type.INSERT;
+import static org.sqlite.SQLiteUpdateListener.Type.UPDATE;
+
 import dev.pando.CommandRejectedException;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.connection.Fault;
@@ -37,6 +41,14 @@ final class ForeignKeyCheck {
 
     /** The schema that has the {@link #keys}. */
     private @Nullable SchemaFacts schema;
+
+    /** What a statement may have done to the parent table of one key. */
+    private record ParentChange(boolean removesRows, boolean reassignsKeys) {
+        /** Returns whether SQLite would run the key's {@code ON DELETE} or {@code ON UPDATE} action. */
+        boolean triggersActionOf(ForeignKey key) {
+            return (removesRows && key.actsOnDelete()) || (reassignsKeys && key.actsOnUpdate());
+        }
+    }
 
     ForeignKeyCheck(WriteEngine engine, boolean isDeclaredOn, boolean isMigration) {
         this.engine = engine;
@@ -84,40 +96,78 @@ final class ForeignKeyCheck {
         List<String> tokens = ForeignKey.tokensOf(sql.text());
         Set<String> suspects = new TreeSet<>();
         for (ForeignKey key : keys) {
-            boolean namesParent = sql.names().contains(key.parent().toUpperCase(Locale.ROOT));
-            if (namesParent && isLegacyRename(sql)) {
+            if (namesParent(sql, key) && isLegacyRename(sql)) {
                 throw difference(sql, "renames the parent of " + key.child() + " with legacy_alter_table");
             }
-            Set<SQLiteUpdateListener.Type> ofParent = changesTo(key.parent());
-            boolean isDropped =
-                    namesParent && sql.hasVerb("DROP") && !key.child().equalsIgnoreCase(key.parent());
-            boolean isReplaced = !ofParent.isEmpty() && key.isReplacedBy(tokens);
-            boolean losesRows =
-                    isDropped || isReplaced || (sql.isDml() && ofParent.contains(SQLiteUpdateListener.Type.DELETE));
-            boolean isReassigned = ofParent.contains(SQLiteUpdateListener.Type.UPDATE) && key.isReassignedBy(tokens);
-            boolean mayAct = (key.actsOnDelete() && losesRows) || (key.actsOnUpdate() && isReassigned);
+            ParentChange change = new ParentChange(removesParents(sql, tokens, key), reassignsParents(tokens, key));
             if (engine.hasForeignKeys()) {
-                requireNoAction(sql, key, mayAct && totalRows > directRows);
+                requireNoCascade(sql, key, change, totalRows - directRows);
                 continue;
             }
-            if (mayAct && hidesAction(key)) {
-                throw difference(sql, "gives rows of " + key.child() + " another parent");
-            }
-            boolean hasUnreportedRows = totalRows > engine.changed.count();
-            boolean gainsChildren = !isCountedLater && !changesTo(key.child()).isEmpty();
-            if (losesRows || isReassigned || hasUnreportedRows || gainsChildren) {
+            requireNoMissedCascade(sql, key, change);
+            if (mayLeaveOrphans(key, change, totalRows)) {
                 suspects.add(key.child());
             }
         }
         return suspects;
     }
 
+    private static boolean namesParent(ParsedSql sql, ForeignKey key) {
+        return sql.names().contains(key.parent().toUpperCase(Locale.ROOT));
+    }
+
+    /** A parent row disappears if its table is dropped, or if the row is deleted or replaced. */
+    private boolean removesParents(ParsedSql sql, List<String> tokens, ForeignKey key) {
+        boolean isOwnParent = key.child().equalsIgnoreCase(key.parent());
+        if (sql.hasVerb("DROP") && namesParent(sql, key) && !isOwnParent) {
+            return true;
+        }
+        Set<SQLiteUpdateListener.Type> changes = changesTo(key.parent());
+        if (sql.isDml() && changes.contains(DELETE)) {
+            return true;
+        }
+        return !changes.isEmpty() && key.isReplacedBy(tokens);
+    }
+
+    private boolean reassignsParents(List<String> tokens, ForeignKey key) {
+        return changesTo(key.parent()).contains(UPDATE) && key.isReassignedBy(tokens);
+    }
+
+    /** Checks a statement that has run with foreign keys on, but should have had them off. */
+    private void requireNoCascade(ParsedSql sql, ForeignKey key, ParentChange change, long indirectRows) {
+        if (!change.triggersActionOf(key) || indirectRows <= 0) {
+            return;
+        }
+        Set<SQLiteUpdateListener.Type> ofChild = changesTo(key.child());
+        if (ofChild.contains(DELETE) || ofChild.contains(UPDATE)) {
+            throw difference(sql, "cascades to " + key.child());
+        }
+    }
+
+    /** Checks a statement that has run with foreign keys off, but should have had them on. */
+    private void requireNoMissedCascade(ParsedSql sql, ForeignKey key, ParentChange change) {
+        if (change.triggersActionOf(key) && hidesAction(key)) {
+            throw difference(sql, "gives rows of " + key.child() + " another parent");
+        }
+    }
+
+    /** A row becomes an orphan if its parent goes away, or if the row itself is written. */
+    private boolean mayLeaveOrphans(ForeignKey key, ParentChange change, long totalRows) {
+        if (change.removesRows() || change.reassignsKeys()) {
+            return true;
+        }
+        boolean hasUnreportedRows = totalRows > engine.changed.count(); // they may have been parents
+        if (hasUnreportedRows) {
+            return true;
+        }
+        return !isCountedLater && !changesTo(key.child()).isEmpty();
+    }
+
     /** Returns whether a child refers to a written parent, which may have taken the key of another. */
     private boolean hidesAction(ForeignKey key) {
         return engine.changed.tables().stream()
                 .filter(table -> table.name.equalsIgnoreCase(key.parent()))
-                .filter(table -> table.changes.contains(SQLiteUpdateListener.Type.INSERT)
-                        || table.changes.contains(SQLiteUpdateListener.Type.UPDATE))
+                .filter(table -> table.changes.contains(INSERT) || table.changes.contains(UPDATE))
                 .anyMatch(table -> key.hasChildOf(table.rowIds, engine.link));
     }
 
@@ -126,15 +176,6 @@ final class ForeignKeyCheck {
         return sql.hasVerb("ALTER")
                 && sql.names().contains("RENAME")
                 && Setting.LEGACY_ALTER_TABLE.isOnIn(engine.settings());
-    }
-
-    private void requireNoAction(ParsedSql sql, ForeignKey key, boolean mayHaveActed) {
-        Set<SQLiteUpdateListener.Type> ofChild = changesTo(key.child());
-        if (mayHaveActed
-                && (ofChild.contains(SQLiteUpdateListener.Type.DELETE)
-                        || ofChild.contains(SQLiteUpdateListener.Type.UPDATE))) {
-            throw difference(sql, "cascades to " + key.child());
-        }
     }
 
     private Set<SQLiteUpdateListener.Type> changesTo(String name) {
