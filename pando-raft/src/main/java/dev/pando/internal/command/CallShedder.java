@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.ToLongFunction;
 
 /**
  * Keeps a session's backlog of service commands worth running. While there is a backlog, a periodic <em>sweep</em> does
@@ -118,7 +117,7 @@ public final class CallShedder<T extends InflightWindow.Item> {
         sample(nowNanos, /* isBacklogged= */ !unsent.isEmpty());
         withdrawSent();
         if (leaving.areLeaving(nowNanos)) {
-            putNewestFirst(unsent, nowNanos);
+            reorder(unsent, nowNanos);
         }
         shed(unsent, nowNanos);
         if (unsent.isEmpty() && window.isEmpty()) {
@@ -167,12 +166,9 @@ public final class CallShedder<T extends InflightWindow.Item> {
         }
     }
 
-    private void putNewestFirst(SendQueue<T> unsent, long nowNanos) {
-        ToLongFunction<T> rank = append -> {
-            long waitedNanos = Objects.requireNonNull(append.times()).waitedNanos(nowNanos);
-            return leaving.areOutwaitedBy(waitedNanos) ? -waitedNanos : waitedNanos;
-        };
-        unsent.sort(CallShedder::mayReorder, Comparator.comparingLong(rank));
+    private void reorder(SendQueue<T> unsent, long nowNanos) {
+        Comparator<T> order = Comparator.comparing(append -> waitedNanos(append, nowNanos), leaving::compareWaits);
+        unsent.sort(CallShedder::mayReorder, order);
     }
 
     private static boolean mayReorder(InflightWindow.Item append) {

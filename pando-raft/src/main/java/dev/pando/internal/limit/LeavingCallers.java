@@ -28,4 +28,12 @@ public final class LeavingCallers {
     public boolean areOutwaitedBy(long waitedNanos) {
         return waitedNanos > leftAfterNanos * OUTWAITING_FACTOR;
     }
+
+    /** Orders two calls by their waits: first those that have outwaited, oldest first, then the others, newest first. */
+    public int compareWaits(long oneNanos, long otherNanos) {
+        if (areOutwaitedBy(oneNanos) || areOutwaitedBy(otherNanos)) {
+            return Long.compare(otherNanos, oneNanos);
+        }
+        return Long.compare(oneNanos, otherNanos);
+    }
 }
