@@ -71,8 +71,7 @@ public final class PandoDriver implements Driver {
      */
     public static Member start(String url, RaftOptions options) {
         DriverUrl parsed = DriverUrl.parse(url, new Properties());
-        return EmbeddedMember.of(parsed)
-                .start(parsed, Objects.requireNonNull(options, "options"), /* framework= */ null);
+        return EmbeddedMember.of(parsed).start(parsed, Objects.requireNonNull(options, "options"));
     }
 
     /**

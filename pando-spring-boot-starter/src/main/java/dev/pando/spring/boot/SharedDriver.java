@@ -27,7 +27,7 @@ record SharedDriver(String url) {
             placement.put("listen", properties.listen());
         }
         DriverUrl parsed = DriverUrl.parse(url, new Properties());
-        return EmbeddedMember.of(parsed).start(parsed, options, placement);
+        return EmbeddedMember.of(parsed).startForFramework(parsed, options, placement);
     }
 
     void stop() {

@@ -60,9 +60,20 @@ public final class EmbeddedMember {
     /** Counts the connections that were opened. Changed under the mutex. */
     private final AtomicLong connects = new AtomicLong();
 
-    /** @param own the application's options; null if a connection has started the member */
-    private record Running(
-            DriverUrl url, @Nullable RaftOptions own, Member member, Database database, Thread shutdownHook) {}
+    /** Who has started a member. */
+    private enum Starter {
+        /** The first connection, whose URL has all the options. */
+        CONNECTION,
+        /** The application, with options of its own. */
+        APPLICATION,
+        /** A framework, with options of its own. It also stops the member, which therefore has no shutdown hook. */
+        FRAMEWORK
+    }
+
+    /** @param defaults values for the member's options that the URL does not have, by their names in a URL */
+    private record Launch(Starter starter, DriverUrl url, RaftOptions options, Map<String, String> defaults) {}
+
+    private record Running(Launch launch, Member member, Database database, Thread shutdownHook) {}
 
     private EmbeddedMember() {}
 
@@ -109,21 +120,22 @@ public final class EmbeddedMember {
         try {
             current = running;
             if (stoppedAtExit != null) {
-                current = restart(stoppedAtExit.url, stoppedAtExit.own, /* framework= */ null);
+                current = restart(stoppedAtExit.launch);
             }
             if (isOwned && (current == null || current.member.closed().isDone())) {
                 throw new IllegalStateException("The member in " + url.directory() + " has stopped. It had the"
                         + " application's own options, so only PandoDriver.start() can start it again.");
             }
             if (current == null || current.member.closed().isDone()) {
-                current = restart(url, /* own= */ null, /* framework= */ null);
+                current = restart(new Launch(Starter.CONNECTION, url, Raft.options(), Map.of()));
             }
         } finally {
             mutex.unlock();
         }
-        if (!current.url.sharesMemberWith(url)) {
+        DriverUrl first = current.launch.url;
+        if (!first.sharesMemberWith(url)) {
             throw new IllegalArgumentException("The member in " + url.directory() + " already runs with other options."
-                    + " Use the same ones as in " + current.url.connection().url()
+                    + " Use the same ones as in " + first.connection().url()
                     + ", or call PandoDriver.stop() first.");
         }
         return current.database;
@@ -137,20 +149,30 @@ public final class EmbeddedMember {
         return open(url);
     }
 
+    /** Starts the member with the application's own options. */
+    public Member start(DriverUrl url, RaftOptions own) {
+        return start(new Launch(Starter.APPLICATION, url, own, Map.of()));
+    }
+
     /**
-     * Starts the member with the application's own options.
+     * Starts the member for a framework, which must also {@linkplain #stopAndDisown stop} it.
      *
-     * @param framework null, or the options of a framework that also stops the member. They have the URL's names
+     * @param defaults the framework's properties, with the names of the URL's options
      */
-    public Member start(DriverUrl url, RaftOptions own, @Nullable Map<String, String> framework) {
+    public Member startForFramework(DriverUrl url, RaftOptions own, Map<String, String> defaults) {
+        return start(new Launch(Starter.FRAMEWORK, url, own, defaults));
+    }
+
+    private Member start(Launch launch) {
         mutex.lock();
         try {
             Running current = running;
             if (current != null && !current.member.closed().isDone()) {
-                throw new IllegalStateException("The member in " + url.directory() + " is already running. Start it"
-                        + " before the first connection, or call PandoDriver.stop() first.");
+                throw new IllegalStateException(
+                        "The member in " + launch.url.directory() + " is already running. Start it"
+                                + " before the first connection, or call PandoDriver.stop() first.");
             }
-            return restart(url, own, framework).member;
+            return restart(launch).member;
         } finally {
             mutex.unlock();
         }
@@ -162,7 +184,8 @@ public final class EmbeddedMember {
         return current == null ? null : current.member;
     }
 
-    private Running restart(DriverUrl url, @Nullable RaftOptions own, @Nullable Map<String, String> framework) {
+    private Running restart(Launch launch) {
+        DriverUrl url = launch.url;
         if (Files.isRegularFile(url.directory())) {
             throw new IllegalArgumentException(
                     url.directory() + " is a file, but the URL must name a data directory. To start from a SQLite file,"
@@ -170,7 +193,7 @@ public final class EmbeddedMember {
         }
         stopMember();
         boolean hasData = MemberOptions.holdsMember(url.directory());
-        if (own == null && expectsData && !hasData) {
+        if (launch.starter == Starter.CONNECTION && expectsData && !hasData) {
             throw new IllegalStateException("The directory " + url.directory() + " no longer has the data of the member"
                     + " that ran in it. Check that its disk is mounted, and that it was not moved. To start without"
                     + " that data, call PandoDriver.stop() first, or restart the application.");
@@ -181,11 +204,11 @@ public final class EmbeddedMember {
         AtomicReference<@Nullable DriverStore> ofRun = new AtomicReference<>();
         Supplier<DriverStore> stores = () -> requireStore(ofRun.get());
         store = ofRun;
-        Map<String, String> values = new HashMap<>(framework == null ? Map.of() : framework);
+        Map<String, String> values = new HashMap<>(launch.defaults);
         values.putAll(url.member());
         MemberOptions options = new MemberOptions(values);
         Duration lease = options.lease();
-        RaftOptions raft = withService(options.applyTo(own == null ? Raft.options() : own, url.directory()), url);
+        RaftOptions raft = withService(options.applyTo(launch.options, url.directory()), url);
         Supplier<Member> start = () -> options.start(raft, url.directory());
         Member member = isExiting() ? start.get() : ShutdownInterrupt.during(start);
         try {
@@ -194,11 +217,11 @@ public final class EmbeddedMember {
             Database database = new Database(member, stores, url.database(), raft.maxEntryBytes(), lease);
             database.requireClusterDates();
             Thread hook = new Thread(() -> stopAfterPool(database), "pando-jdbc-shutdown");
-            if (framework == null) {
+            if (launch.starter != Starter.FRAMEWORK) {
                 addHook(hook);
             }
-            Running started = new Running(url, own, member, database, hook);
-            isOwned = own != null;
+            Running started = new Running(launch, member, database, hook);
+            isOwned = launch.starter != Starter.CONNECTION;
             expectsData = true;
             stoppedAtExit = null;
             running = started;
