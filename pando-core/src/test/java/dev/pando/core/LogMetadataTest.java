@@ -127,48 +127,76 @@ class LogMetadataTest {
     void theCacheAgreesWithAPlainListOfEntries() {
         for (int seed : Sweep.seeds(100, 12)) {
             Random random = new Random(seed);
-            EntryCache cache = new EntryCache(11);
-            List<LogEntry> entries = new ArrayList<>();
-            long first = 11;
-            for (int step = 0; step < 300; step++) {
-                int choice = random.nextInt(20);
-                long next = first + entries.size();
-                if (choice == 0) {
-                    long from = Math.max(first - 2, next - random.nextInt(5));
-                    cache.truncate(from);
-                    while (!entries.isEmpty() && first + entries.size() > from) {
-                        entries.remove(entries.size() - 1);
-                    }
-                    first = entries.isEmpty() ? from : first;
-                } else if (choice == 2) {
-                    long upTo = first + random.nextInt(3) - 1;
-                    cache.compact(upTo);
-                    while (!entries.isEmpty() && first <= upTo) {
-                        entries.remove(0);
-                        first++;
-                    }
-                } else if (choice == 3 && seed % 4 == 0) {
-                    first = next + random.nextInt(100);
-                    cache.restart(first);
-                    entries.clear();
-                } else if (choice == 1) {
-                    long upTo = first + random.nextInt(entries.size() + 1) - 1;
-                    long maxBytes = random.nextInt(2000);
-                    cache.evict(upTo, maxBytes);
-                    while (!entries.isEmpty() && first <= upTo && bytes(entries) > maxBytes) {
-                        entries.remove(0);
-                        first++;
-                    }
-                } else {
-                    byte[][] payloads = Stream.generate(() -> new byte[random.nextInt(40)])
-                            .limit(1 + random.nextInt(1 + seed % 6))
-                            .toArray(byte[][]::new);
-                    List<LogEntry> run = LogEntry.encodeAll(0, next, 1, 0, Proposal.data(payloads));
-                    cache.append(Entries.runsOf(run)[0]);
-                    entries.addAll(run);
-                }
-                compare(cache, first, entries, random);
+            ModelledCache modelled = new ModelledCache(random);
+            int maxRunLength = 1 + seed % 6;
+            List<Runnable> steps = new ArrayList<>(Collections.nCopies(16, () -> modelled.append(maxRunLength)));
+            steps.addAll(List.of(modelled::truncate, modelled::compact, modelled::evict));
+            if (seed % 4 == 0) { // the other seeds let the cache grow
+                steps.add(modelled::restart);
             }
+            for (int step = 0; step < 300; step++) {
+                steps.get(random.nextInt(steps.size())).run();
+                compare(modelled.cache, modelled.first, modelled.entries, random);
+            }
+        }
+    }
+
+    /** Makes each change, with random arguments, both to a cache and to a plain list. */
+    private static final class ModelledCache {
+        private final Random random;
+        private final List<LogEntry> entries = new ArrayList<>();
+        private long first = 11;
+        private final EntryCache cache = new EntryCache(first);
+
+        ModelledCache(Random random) {
+            this.random = random;
+        }
+
+        private long next() {
+            return first + entries.size();
+        }
+
+        void append(int maxRunLength) {
+            byte[][] payloads = Stream.generate(() -> new byte[random.nextInt(40)])
+                    .limit(1 + random.nextInt(maxRunLength))
+                    .toArray(byte[][]::new);
+            List<LogEntry> run = LogEntry.encodeAll(0, next(), 1, 0, Proposal.data(payloads));
+            cache.append(Entries.runsOf(run)[0]);
+            entries.addAll(run);
+        }
+
+        void truncate() {
+            long from = Math.max(first - 2, next() - random.nextInt(5));
+            cache.truncate(from);
+            while (!entries.isEmpty() && next() > from) {
+                entries.removeLast();
+            }
+            first = entries.isEmpty() ? from : first;
+        }
+
+        void compact() {
+            long upTo = first + random.nextInt(3) - 1;
+            cache.compact(upTo);
+            while (!entries.isEmpty() && first <= upTo) {
+                entries.removeFirst();
+                first++;
+            }
+        }
+
+        void evict() {
+            long upTo = first + random.nextInt(entries.size() + 1) - 1;
+            long maxBytes = random.nextInt(2000);
+            cache.evict(upTo, maxBytes);
+            while (!entries.isEmpty() && first <= upTo && bytes(entries) > maxBytes) {
+                entries.removeFirst();
+                first++;
+            }
+        }
+
+        void restart() {
+            first = next() + random.nextInt(100);
+            cache.restart(first);
+            entries.clear();
         }
     }
 

@@ -131,8 +131,12 @@ final class DeadlineShareTest {
         var machine = machineOf(handlers()
                 .onDeadline(tx -> 0L, (tx, context) -> tx.update(COUNTS, "runs", 0L, runs -> runs + 1)));
 
-        assertThat(sizesOfBatchesDueNow(machine)).hasSize(49);
-        assertThat(runBatch(machine, 0, 0)).isEqualTo(20);
+        int runsBeforeSlowdown = 50_000;
+        int runsPerBatch = 1_024;
+        long slowIntervalMs = 20;
+
+        assertThat(sizesOfBatchesDueNow(machine)).hasSize(Math.ceilDiv(runsBeforeSlowdown, runsPerBatch));
+        assertThat(runBatch(machine, 0, 0)).isEqualTo(slowIntervalMs);
         assertThat(leader.effects).hasSize(1);
     }
 
