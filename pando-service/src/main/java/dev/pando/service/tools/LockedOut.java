@@ -19,28 +19,32 @@ import org.jspecify.annotations.Nullable;
  * leader cannot hold the command instead, because the transaction's commit may be behind it in the same session.
  */
 public final class LockedOut {
-    /** The outcome has the form of an error with this name. Its message is the longest wait, in milliseconds. */
+    /** The outcome has the form of a declared error with this name, so it needs no format of its own. */
     public static final String ERROR = "@locked";
 
-    private static final String START =
-            "{\"" + Reply.TYPE + "\":\"" + ERROR + "\",\"" + Reply.VALUE + "\":null,\"" + Reply.UNCOMPARED + "\":\"";
-    private static final byte[] START_BYTES = START.getBytes(US_ASCII);
+    /** An error without fields has only its message to carry a value. Here that is the longest wait, in milliseconds. */
+    private static final String JSON = """
+            {"type":"@locked","value":null,"@uncompared":"%s"}""";
+
+    /** The JSON before the wait. Comparing it spares parsing every other outcome. */
+    private static final byte[] START = JSON.substring(0, JSON.indexOf("%s")).getBytes(US_ASCII);
 
     private LockedOut() {}
 
     public static byte[] encode(long waitMs) {
-        return (START + waitMs + "\"}").getBytes(US_ASCII);
+        return JSON.formatted(waitMs).getBytes(US_ASCII);
     }
 
     /** Returns the longest wait; empty for any other outcome. */
     public static Optional<Duration> waitIn(byte[] outcome) {
-        int length = START_BYTES.length;
-        if (outcome.length < length || !Arrays.equals(outcome, 0, length, START_BYTES, 0, length)) {
+        int length = START.length;
+        if (outcome.length < length || !Arrays.equals(outcome, 0, length, START, 0, length)) {
             return Optional.empty();
         }
         return Optional.of(parseWait(Reply.of("", outcome).message()));
     }
 
+    /** Returns the longest wait, given the message of this error. */
     public static Duration parseWait(String message) {
         return Duration.ofMillis(Long.parseLong(message));
     }

@@ -28,12 +28,16 @@ final class DraftAttempt implements Attempt {
 
     private final List<Long> generated = new ArrayList<>();
 
-    /** 0 until the first draft begins. */
+    /** The index in {@link #generated} of the next random number. */
+    private int position;
+
+    /** Whether the first draft has begun, which fixes {@link #dateMs} and {@link #protocolLevel}. */
+    private boolean hasBegun;
+
     private long dateMs;
+    private int protocolLevel;
 
     private long statementDateMs;
-    private int protocolLevel;
-    private int position;
     private long startNanos;
     private boolean delaysCommits;
 
@@ -76,7 +80,8 @@ final class DraftAttempt implements Attempt {
 
     /** @param level the protocol level that the cluster has committed */
     void begin(int level) {
-        if (dateMs == 0) {
+        if (!hasBegun) {
+            hasBegun = true;
             dateMs = statementDateMs;
             protocolLevel = level;
         }

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +56,17 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
 
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
     public static DriverUrl parse(String url, Properties given) {
+        String rest = withoutPrefix(url);
+        Path directory = directoryOf(rest.split("\\?", 2)[0].strip());
+        Map<String, String> options = UrlParameters.of(rest);
+        UrlParameters.addAll(given, options);
+        options.forEach(DriverUrl::requireUnit);
+
+        Map<String, String> member = removeMemberOptions(options);
+        return new DriverUrl(directory, member, connectionOptionsOf(LONG_PREFIX + rest, options));
+    }
+
+    private static String withoutPrefix(String url) {
         if (!url.startsWith(PREFIX)) {
             throw new IllegalArgumentException("The URL must begin with " + PREFIX);
         }
@@ -64,23 +75,24 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
             throw new IllegalArgumentException(
                     "The URL has the placeholder " + placeholder.group() + ", which was not replaced. Define it.");
         }
-        String rest = url.substring(url.startsWith(LONG_PREFIX) ? LONG_PREFIX.length() : PREFIX.length());
-        Path directory = directoryOf(rest.split("\\?", 2)[0].strip());
-        Map<String, String> all = UrlParameters.of(rest);
-        UrlParameters.addAll(given, all);
-        all.forEach(DriverUrl::requireUnit);
-        Map<String, String> member = removeMemberOptions(all);
-        String statementTimeout = Objects.requireNonNullElse(all.remove(STATEMENT_TIMEOUT), "30s");
-        String busyTimeout = Objects.requireNonNullElse(all.remove(BUSY_TIMEOUT), DEFAULT_BUSY_TIMEOUT_MS);
-        String consistency = Objects.requireNonNullElse(all.remove(CONSISTENCY), "linearizable");
-        DatabaseOptions plain = DatabaseOptions.DEFAULT.withForeignKeys(false); // as in sqlite-jdbc
-        ConnectionOptions connection = new ConnectionOptions(
-                LONG_PREFIX + rest,
-                DriverProperties.apply(all, plain),
-                busyTimeoutOf(busyTimeout),
-                MemberOptions.durationOf(STATEMENT_TIMEOUT, statementTimeout),
-                consistencyOf(consistency));
-        return new DriverUrl(directory, member, connection);
+        return url.substring(url.startsWith(LONG_PREFIX) ? LONG_PREFIX.length() : PREFIX.length());
+    }
+
+    private static ConnectionOptions connectionOptionsOf(String url, Map<String, String> options) {
+        return new ConnectionOptions(
+                url,
+                sqliteOptionsOf(options),
+                busyTimeoutOf(options.getOrDefault(BUSY_TIMEOUT, DEFAULT_BUSY_TIMEOUT_MS)),
+                MemberOptions.durationOf(STATEMENT_TIMEOUT, options.getOrDefault(STATEMENT_TIMEOUT, "30s")),
+                consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")));
+    }
+
+    /** Any option that is not the driver's own must be a property of sqlite-jdbc. */
+    private static DatabaseOptions sqliteOptionsOf(Map<String, String> options) {
+        Map<String, String> properties = new TreeMap<>(options);
+        properties.keySet().removeAll(Set.of(BUSY_TIMEOUT, STATEMENT_TIMEOUT, CONSISTENCY));
+        DatabaseOptions defaults = DatabaseOptions.DEFAULT.withForeignKeys(false); // as in sqlite-jdbc
+        return DriverProperties.apply(properties, defaults);
     }
 
     /** A mistake here would start an empty database in another directory. */

@@ -34,15 +34,14 @@ public final class Snapshot implements Backend {
     /** Whether the reader has gone back to the owner. Guarded by this. */
     private boolean isReturned;
 
-    Snapshot(Snapshots owner, SnapshotReader reader, Recording.State connection, BooleanSupplier shouldStop) {
+    Snapshot(Snapshots owner, SnapshotReader reader, Recording.State state, BooleanSupplier shouldStop) {
         this.owner = owner;
         this.reader = reader;
         this.head = reader.head();
-        reader.connection = connection;
-        reader.shouldStop = () -> {
+        reader.lendTo(state, () -> {
             usedNanos = System.nanoTime();
             return endReason != null || shouldStop.getAsBoolean();
-        };
+        });
     }
 
     public StatementPool pool() {
@@ -121,7 +120,7 @@ public final class Snapshot implements Backend {
         if (!isReturned) {
             isReturned = true;
             if (!isEnded) { // otherwise a running statement must still stop, or closing would wait for it
-                reader.shouldStop = () -> false;
+                reader.endLoan();
             }
             owner.giveBack(this, reader, /* isReusable= */ !isEnded);
         }

@@ -21,13 +21,14 @@ final class SnapshotReader {
     final StatementPool pool;
     final long openedAtReloads;
 
-    /** The state of the application's connection, for {@code last_insert_rowid()} and {@code changes()}. */
-    Recording.State connection = new Recording.State(false, 0, 0, 0);
+    /** The counters of the application's connection, for {@code last_insert_rowid()} and {@code changes()}. */
+    private Recording.State borrowerState = new Recording.State(false, 0, 0, 0);
 
-    BooleanSupplier shouldStop = () -> false;
+    /** Called often while a statement runs. */
+    private BooleanSupplier shouldStop = () -> false;
 
     /** The value of the owner's count of changes before the reader was pinned. */
-    long pinnedAtChanges;
+    private long pinnedAtChanges;
 
     /** The state that the open transaction sees; null if there is none. */
     private @Nullable Head pinned;
@@ -39,8 +40,8 @@ final class SnapshotReader {
         this.openedAtReloads = openedAtReloads;
         this.pool = new StatementPool(link.connection, SqlClassifier::classify, MAX_IDLE_SQL_CHARS);
         link.set("foreign_keys = OFF"); // a write is compiled here too, and its own connection may have them off
-        define("last_insert_rowid", () -> connection.lastRowId());
-        define("changes", () -> connection.changedRows());
+        define("last_insert_rowid", () -> borrowerState.lastRowId());
+        define("changes", () -> borrowerState.changedRows());
         try {
             link.interruptWhen(STEPS_PER_CHECK, () -> shouldStop.getAsBoolean());
         } catch (SQLException e) {
@@ -56,6 +57,21 @@ final class SnapshotReader {
             }
         };
         function.defineOn(link, name, 0, 0);
+    }
+
+    /** Makes the following statements run on behalf of one of the application's connections. */
+    void lendTo(Recording.State state, BooleanSupplier stopCheck) {
+        borrowerState = state;
+        shouldStop = stopCheck;
+    }
+
+    void endLoan() {
+        shouldStop = () -> false;
+    }
+
+    /** Returns whether the database has changed since the reader was pinned, given the owner's count of changes. */
+    boolean isOutdated(long changes) {
+        return pinnedAtChanges != changes;
     }
 
     Head head() {

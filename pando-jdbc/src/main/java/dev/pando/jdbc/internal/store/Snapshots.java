@@ -43,13 +43,13 @@ public final class Snapshots {
      *
      * @param shouldStop called often while a statement runs
      */
-    public @Nullable Snapshot take(Recording.State connection, BooleanSupplier shouldStop) {
+    public @Nullable Snapshot take(Recording.State state, BooleanSupplier shouldStop) {
         SnapshotReader reader = null;
         try {
             reader = isClosed ? null : takeReader();
             if (reader != null) {
                 reader.pin(changes.get());
-                Snapshot snapshot = new Snapshot(this, reader, connection, shouldStop);
+                Snapshot snapshot = new Snapshot(this, reader, state, shouldStop);
                 open.add(snapshot);
                 return snapshot;
             }
@@ -91,7 +91,7 @@ public final class Snapshots {
 
     private synchronized void keep(SnapshotReader reader) {
         boolean isKept = !isClosed && idle.size() < MAX_IDLE;
-        if (isKept && (isChanging() || reader.pinnedAtChanges != changes.get())) {
+        if (isKept && (isChanging() || reader.isOutdated(changes.get()))) {
             isKept = reader.unpin();
         }
         if (isKept) {

@@ -38,7 +38,10 @@ public final class ChangedRows implements SQLiteUpdateListener {
 
     private long sumOfHashes;
     private long count;
+
+    /** Whether the statement has changed more rows than the {@link #sample} holds. */
     private boolean isSampled;
+
     private boolean hasKeys;
     private boolean isListening;
 
@@ -73,11 +76,8 @@ public final class ChangedRows implements SQLiteUpdateListener {
     /** Forgets the last statement, and tracks the next one if that is wanted. The hook slows each row several times. */
     void begin(SchemaFacts facts, boolean isWanted) {
         tables.clear();
-        sample.clear();
-        maxHash = Long.MAX_VALUE;
-        sumOfHashes = 0;
+        clearHashes();
         count = 0;
-        isSampled = false;
         hasKeys = false;
         schema = isWanted ? facts : null;
         if (isWanted && !isListening) {
@@ -86,6 +86,13 @@ public final class ChangedRows implements SQLiteUpdateListener {
             link.connection.removeUpdateListener(this);
         }
         isListening = isWanted;
+    }
+
+    private void clearHashes() {
+        sample.clear();
+        maxHash = Long.MAX_VALUE;
+        sumOfHashes = 0;
+        isSampled = false;
     }
 
     void end() {
@@ -124,10 +131,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
 
     /** Replaces what was collected by the rows of a new table, whose ids count from 1. */
     void replaceWith(String name, long rows, SchemaFacts facts) {
-        sample.clear();
-        maxHash = Long.MAX_VALUE;
-        sumOfHashes = 0;
-        isSampled = false;
+        clearHashes();
         Table table = new Table(name, facts);
         for (long rowId = 1; rowId <= rows; rowId++) {
             addRowId(table, rowId);

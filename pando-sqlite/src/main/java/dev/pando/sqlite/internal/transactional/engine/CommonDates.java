@@ -27,7 +27,21 @@ final class CommonDates {
 
     private static final long END_MS = LocalDate.of(10_000, 1, 1).toEpochDay() * DAY_MS;
 
+    // Where each field starts in 2001-02-03 04:05:06.789. A separator precedes each but the year.
+    private static final int YEAR = 0;
+    private static final int MONTH = 5;
+    private static final int DAY = 8;
+    private static final int HOUR = 11;
+    private static final int MINUTE = 14;
+    private static final int SECOND = 17;
+    private static final int MILLIS = 20;
+
     private static final int DATE_LENGTH = "2001-02-03".length();
+    private static final int SECONDS_LENGTH = "2001-02-03 04:05:06".length();
+    private static final int MILLIS_LENGTH = "2001-02-03 04:05:06.789".length();
+
+    private static final int DAYS_OF_EVERY_MONTH = 28;
+    private static final int NOT_A_NUMBER = -1;
     private static final int MAX_AMOUNT_DIGITS = 6;
 
     /** The bounds of each character in a result of {@code datetime}. */
@@ -69,10 +83,17 @@ final class CommonDates {
         for (int i = 0; i < LOWEST.length; i++) {
             outOfRange |= (text[i] - LOWEST[i]) | (HIGHEST[i] - text[i]);
         }
-        int month = 10 * text[5] + text[6] - 11 * '0';
-        int day = 10 * text[8] + text[9] - 11 * '0';
-        int hour = 10 * text[11] + text[12] - 11 * '0';
-        return outOfRange >= 0 && month >= 1 && month <= 12 && day >= 1 && day <= 28 && hour < 24;
+        if (outOfRange < 0) { // one of the differences was negative
+            return false;
+        }
+        int month = twoDigitsAt(text, MONTH);
+        int day = twoDigitsAt(text, DAY);
+        return month >= 1 && month <= 12 && day >= 1 && day <= DAYS_OF_EVERY_MONTH && twoDigitsAt(text, HOUR) < 24;
+    }
+
+    /** Unlike {@link #number}, does not check that the characters are digits. */
+    private static int twoDigitsAt(byte[] text, int start) {
+        return 10 * (text[start] - '0') + (text[start + 1] - '0');
     }
 
     private static @Nullable Object resultOf(String function, long timeMs) {
@@ -117,48 +138,52 @@ final class CommonDates {
         if (!hasValidDate(text)) {
             return UNKNOWN;
         }
-        long day = LocalDate.of(number(text, 0, 4), number(text, 5, 7), number(text, 8, 10))
+        long day = LocalDate.of(number(text, YEAR, 4), number(text, MONTH, 2), number(text, DAY, 2))
                 .toEpochDay();
         long msOfDay = text.length == DATE_LENGTH ? 0 : parseTimeOfDay(text);
         return msOfDay == UNKNOWN ? UNKNOWN : day * DAY_MS + msOfDay;
     }
 
     private static boolean hasValidDate(byte[] text) {
-        if (text.length < DATE_LENGTH || text[4] != '-' || text[7] != '-') {
+        if (text.length < DATE_LENGTH || text[MONTH - 1] != '-' || text[DAY - 1] != '-') {
             return false;
         }
-        int year = number(text, 0, 4);
-        int month = number(text, 5, 7);
-        int day = number(text, 8, 10);
+        int year = number(text, YEAR, 4);
+        int month = number(text, MONTH, 2);
+        int day = number(text, DAY, 2);
         if (year < 1000 || month < 1 || month > 12 || day < 1) {
             return false;
         }
-        return day <= 28 || day <= Month.of(month).length(Year.isLeap(year));
+        return day <= DAYS_OF_EVERY_MONTH || day <= Month.of(month).length(Year.isLeap(year));
     }
 
     /** Parses the rest of {@code 2001-02-03 04:05:06}, with an optional {@code .789} and {@code Z}. */
     private static long parseTimeOfDay(byte[] text) {
         int end = text.length - (text[text.length - 1] == 'Z' ? 1 : 0);
-        boolean hasFraction = end == 23 && text[19] == '.';
-        if ((end != 19 && !hasFraction) || text[13] != ':' || text[16] != ':') {
+        boolean hasFraction = end == MILLIS_LENGTH && text[MILLIS - 1] == '.';
+        if ((end != SECONDS_LENGTH && !hasFraction) || text[MINUTE - 1] != ':' || text[SECOND - 1] != ':') {
             return UNKNOWN;
         }
         boolean hasSeparator = text[DATE_LENGTH] == ' ' || text[DATE_LENGTH] == 'T';
-        int hour = number(text, 11, 13);
-        int minute = number(text, 14, 16);
-        int second = number(text, 17, 19);
-        int millis = hasFraction ? number(text, 20, 23) : 0;
-        boolean isValid = (hour | minute | second | millis) >= 0 && hour < 24 && minute < 60 && second < 60;
+        int hour = number(text, HOUR, 2);
+        int minute = number(text, MINUTE, 2);
+        int second = number(text, SECOND, 2);
+        int millis = hasFraction ? number(text, MILLIS, 3) : 0;
+        boolean isValid = isBelow(hour, 24) && isBelow(minute, 60) && isBelow(second, 60) && isBelow(millis, 1_000);
         return hasSeparator && isValid ? hour * HOUR_MS + minute * MINUTE_MS + second * 1_000L + millis : UNKNOWN;
     }
 
-    /** Returns -1 unless all characters in the range are digits. */
-    private static int number(byte[] text, int start, int end) {
+    private static boolean isBelow(int number, int limit) {
+        return number != NOT_A_NUMBER && number < limit;
+    }
+
+    /** Returns {@link #NOT_A_NUMBER} unless all the characters are digits. */
+    private static int number(byte[] text, int start, int digits) {
         int number = 0;
-        for (int i = start; i < end; i++) {
+        for (int i = start; i < start + digits; i++) {
             int digit = text[i] - '0';
             if (digit < 0 || digit > 9) {
-                return -1;
+                return NOT_A_NUMBER;
             }
             number = 10 * number + digit;
         }
@@ -179,7 +204,8 @@ final class CommonDates {
         int start = modifier.startsWith("+") || modifier.startsWith("-") ? 1 : 0;
         byte[] bytes = modifier.getBytes(StandardCharsets.ISO_8859_1);
         int space = modifier.indexOf(' ');
-        int amount = space > start && space - start <= MAX_AMOUNT_DIGITS ? number(bytes, start, space) : -1;
+        int digits = space - start;
+        int amount = digits > 0 && digits <= MAX_AMOUNT_DIGITS ? number(bytes, start, digits) : NOT_A_NUMBER;
         long unitMs = switch (modifier.substring(space + 1)) {
             case "second", "seconds" -> 1_000;
             case "minute", "minutes" -> MINUTE_MS;
@@ -187,7 +213,7 @@ final class CommonDates {
             case "day", "days" -> DAY_MS;
             default -> 0;
         };
-        if (amount < 0 || unitMs == 0) {
+        if (amount == NOT_A_NUMBER || unitMs == 0) {
             return UNKNOWN;
         }
         return modifier.startsWith("-") ? timeMs - amount * unitMs : timeMs + amount * unitMs;

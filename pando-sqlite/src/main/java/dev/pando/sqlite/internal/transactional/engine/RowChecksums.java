@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ final class RowChecksums {
     private final ChangedRows changed;
 
     /** The query for one row, by table. It is empty if the table's columns hide its row id. */
-    private final Map<String, String> lookups = new HashMap<>();
+    private final Map<String, Optional<String>> lookups = new HashMap<>();
 
     /** The schema that the {@link #lookups} belong to. */
     private @Nullable SchemaFacts schema;
@@ -88,13 +89,15 @@ final class RowChecksums {
         long sum = changed.isSampled() ? changed.sumOfHashes() : 0;
         for (Map.Entry<Long, ChangedRows.Key> entry : changed.sample().entrySet()) {
             ChangedRows.Key key = entry.getValue();
-            String lookup = lookups.computeIfAbsent(key.table(), table -> lookupIn(table, facts));
-            sum += lookup.isEmpty() || isDump ? entry.getKey() : addRow(entry.getKey(), lookup, key.values());
+            long keyHash = entry.getKey();
+            Optional<String> lookup = lookups.computeIfAbsent(key.table(), table -> lookupIn(table, facts));
+            boolean isReadable = lookup.isPresent() && !isDump;
+            sum += isReadable ? addRow(keyHash, lookup.orElseThrow(), key.values()) : keyHash;
         }
         return new RowChecksum(Long.hashCode(sum), changed.isSampled());
     }
 
-    private String lookupIn(String changedTable, SchemaFacts facts) {
+    private Optional<String> lookupIn(String changedTable, SchemaFacts facts) {
         boolean isOfRtree = RTREE_SUFFIX.equals(facts.shadowSuffixOf(changedTable.toUpperCase(Locale.ROOT)));
         String table = changedTable.substring(0, changedTable.length() - (isOfRtree ? RTREE_SUFFIX.length() : 0));
         List<String> columns = link.query(COLUMNS, row -> row.getString(1), table);
@@ -108,11 +111,11 @@ final class RowChecksums {
                     .toList();
         }
         if (key.isEmpty()) {
-            return "";
+            return Optional.empty();
         }
         String values = columns.stream().map(RowChecksums::boundedValueOf).collect(Collectors.joining(", "));
-        return "SELECT " + values + " FROM main." + SqlText.quote(table) + " WHERE " + String.join(" = ? AND ", key)
-                + " = ?";
+        String condition = String.join(" = ? AND ", key) + " = ?";
+        return Optional.of("SELECT " + values + " FROM main." + SqlText.quote(table) + " WHERE " + condition);
     }
 
     /** SQLite finds the type and the length of a stored value without reading it. */

@@ -28,10 +28,14 @@ public record SchemaFacts(
     public static final String OBJECTS =
             "(SELECT 'main' AS db, * FROM main.sqlite_schema UNION ALL SELECT 'temp', * FROM sqlite_temp_schema)";
 
-    private static final String FLAGS = "SELECT max(sql LIKE '%deferred%'), max(sql LIKE '%last_insert_rowid%'),"
-            + " max(sql LIKE '%fail%'), max(name GLOB 'sqlite_stat*'), max(db = 'temp' AND name NOT GLOB '"
-            + KeyTriggers.PREFIX + "*'), max(type = 'trigger' AND name NOT GLOB '" + KeyTriggers.PREFIX + "*') FROM "
-            + OBJECTS;
+    private static final String FLAGS = """
+            SELECT max(sql LIKE '%%deferred%%') AS has_deferred_keys,
+                max(sql LIKE '%%last_insert_rowid%%') AS reads_last_row_id,
+                max(sql LIKE '%%fail%%') AS has_or_fail,
+                max(name GLOB 'sqlite_stat*') AS has_statistics,
+                max(db = 'temp' AND name NOT GLOB '%1$s*') AS has_temporary_objects,
+                max(type = 'trigger' AND name NOT GLOB '%1$s*') AS has_triggers
+            FROM %2$s""".formatted(KeyTriggers.PREFIX, OBJECTS);
 
     private static final String VIRTUAL_TABLES =
             "SELECT name, sql FROM " + OBJECTS + " WHERE type = 'table' AND rootpage = 0";
@@ -48,12 +52,12 @@ public record SchemaFacts(
                         table.getKey().toUpperCase(Locale.ROOT), ShadowTables.suffixesOf(table.getValue())));
         boolean isStale = link.count(STATISTICS_TABLES) > 0 && link.count(STALE_STATISTICS) > 0;
         Link.Row<SchemaFacts> facts = row -> new SchemaFacts(
-                row.getBoolean(1),
-                row.getBoolean(2),
-                row.getBoolean(3),
-                row.getBoolean(4),
-                row.getBoolean(5),
-                row.getBoolean(6),
+                row.getBoolean("has_deferred_keys"),
+                row.getBoolean("reads_last_row_id"),
+                row.getBoolean("has_or_fail"),
+                row.getBoolean("has_statistics"),
+                row.getBoolean("has_temporary_objects"),
+                row.getBoolean("has_triggers"),
                 isStale,
                 virtual);
         return link.query(FLAGS, facts).get(0);
