@@ -3,6 +3,7 @@ package dev.pando.sqlite.internal.transactional.folder;
 import dev.pando.core.encoding.Utf8Text;
 import dev.pando.sqlite.internal.sql.SqlText;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +31,8 @@ final class MigrationFile {
     /** Makes goose replace environment variables, also those without braces. */
     private static final Pattern SUBSTITUTION = Pattern.compile("(?im)^\\s*--\\s*\\+goose\\s+ENVSUB\\s+ON\\b");
 
+    private static final String QUOTES = "'\"`[";
+
     private MigrationFile() {}
 
     /** Throws an {@link IllegalArgumentException} if the file could be misread. */
@@ -42,6 +45,14 @@ final class MigrationFile {
                     + " the values themselves, and remove that comment.");
         }
         return withSemicolons(upSections);
+    }
+
+    /** Text from a web page has such spaces. With them, {@code TEXT NOT NULL} is a type and no constraint. */
+    static Optional<String> wordWithNoBreakSpace(String sql) {
+        return SqlText.statements(sql).stream()
+                .flatMap(List::stream)
+                .filter(token -> token.contains("\u00a0") && !QUOTES.contains(token.substring(0, 1)))
+                .findFirst();
     }
 
     /** A tool that splits a file at its own markers needs no semicolon there. */

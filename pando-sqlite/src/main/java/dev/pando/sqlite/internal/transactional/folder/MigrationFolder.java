@@ -72,10 +72,22 @@ public final class MigrationFolder {
             throw invalid(path, "It is listed in " + DRIZZLE_JOURNAL + ", but does not exist.");
         }
         try {
-            return new DeclaredMigration(path, new Script(MigrationFile.sqlOf(content)));
+            String sql = MigrationFile.sqlOf(content);
+            MigrationFile.wordWithNoBreakSpace(sql).ifPresent(word -> warnOfNoBreakSpace(path, word));
+            return new DeclaredMigration(path, new Script(sql));
         } catch (IllegalArgumentException e) {
             throw invalid(path, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Rejecting the file would strand a database that has run it, because a correction changes its checksum. */
+    private void warnOfNoBreakSpace(String path, String word) {
+        LOG.warn(
+                "{} in {} has a no-break space in \"{}\", which SQLite reads as one name. Unless the migration has"
+                        + " already run, replace it with a plain space.",
+                path,
+                location,
+                word);
     }
 
     static boolean isSql(String path) {

@@ -138,6 +138,14 @@ final class MigrationFolderTest {
     }
 
     @Test
+    void noBreakSpaceIsFoundOnlyOutsideQuotesAndComments() {
+        assertThat(MigrationFile.wordWithNoBreakSpace("CREATE TABLE t (a TEXT NOT\u00a0NULL)"))
+                .contains("NOT\u00a0NULL");
+        assertThat(MigrationFile.wordWithNoBreakSpace("SELECT '1\u00a0m' AS \"a\u00a0b\" --\u00a0c"))
+                .isEmpty();
+    }
+
+    @Test
     void downSectionWithoutAnUpSectionIsRejected() {
         assertThatThrownBy(() -> MigrationFile.sqlOf("A;\n-- Down\nB;".getBytes(UTF_8)))
                 .hasMessageContaining("may undo");
