@@ -29,7 +29,7 @@ public final class LeavingCallers {
         return waitedNanos > leftAfterNanos * OUTWAITING_FACTOR;
     }
 
-    /** Orders two calls by their waits: first those that have outwaited, oldest first, then the others, newest first. */
+    /** Orders two calls by their waits: those that have outwaited, oldest first, then the others, newest first. */
     public int compareWaits(long oneNanos, long otherNanos) {
         if (areOutwaitedBy(oneNanos) || areOutwaitedBy(otherNanos)) {
             return Long.compare(otherNanos, oneNanos);

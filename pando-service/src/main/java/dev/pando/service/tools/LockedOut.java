@@ -22,7 +22,7 @@ public final class LockedOut {
     /** The outcome has the form of a declared error with this name, so it needs no format of its own. */
     public static final String ERROR = "@locked";
 
-    /** An error without fields has only its message to carry a value. Here that is the longest wait, in milliseconds. */
+    /** The error has no fields, so its message carries the longest wait, in milliseconds. */
     private static final String JSON = """
             {"type":"@locked","value":null,"@uncompared":"%s"}""";
 
