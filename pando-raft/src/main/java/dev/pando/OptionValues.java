@@ -4,6 +4,7 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.argument.OptionDefaults;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
@@ -45,11 +46,11 @@ final class OptionValues implements Cloneable {
 
     @Nullable Supplier<? extends Transport> transport;
 
-    int electionTimeoutMs = 1_000;
-    int maxEntryBytes = 1 << 20;
+    int electionTimeoutMs = OptionDefaults.ELECTION_TIMEOUT_MS;
+    int maxEntryBytes = OptionDefaults.MAX_ENTRY_BYTES;
     Duration appendTimeout = Duration.ofSeconds(30);
     Duration joinTimeout = Duration.ofMinutes(1);
-    long maxPendingBytes = 64 << 20;
+    long maxPendingBytes = OptionDefaults.MAX_PENDING_BYTES;
     int segmentBytes; // 0 for the default
 
     @Nullable ThreadFactory threadFactory;

@@ -1,6 +1,7 @@
 package dev.pando;
 
 import static dev.pando.OptionValues.require;
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
@@ -241,7 +242,7 @@ public final class RaftOptions {
             throws IOException {
         Objects.requireNonNull(databases, "databases");
         Objects.requireNonNull(backup, "backup");
-        return new DatabaseImport(this, databases).writeTo(backup, timeMs);
+        return new DatabaseImport(toNodeOptions(this), databases).writeTo(backup, timeMs);
     }
 
     /**
@@ -267,7 +268,7 @@ public final class RaftOptions {
      * @since 0.5
      */
     public boolean overrideDuplicate() {
-        return DuplicateOverride.run(this);
+        return DuplicateOverride.run(toNodeOptions(this));
     }
 
     // Setters. Each checks its own argument, and OptionValues checks the combination.

@@ -1,5 +1,7 @@
 package dev.pando.runtime;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.HardState;
@@ -37,7 +39,7 @@ public final class FakeReplica {
 
     public FakeReplica(ManualLoop loop, HostBudgets host, RaftOptions options, LogStore store) {
         ReplicaBudgets budgets = host.forReplica();
-        NodeConfig config = new NodeConfig(options, CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
+        NodeConfig config = new NodeConfig(toNodeOptions(options), CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
         RaftCore core = new RaftCore(CoreOptions.DEFAULT, 0, SELF, HardState.INITIAL, StoredLog.EMPTY, 1);
         MemberLogger log = new MemberLogger(0, true);
         Environment environment = fake(Environment.class, (proxy, method, args) -> switch (method.getName()) {
@@ -45,7 +47,7 @@ public final class FakeReplica {
             case "isSilent" -> false;
             default -> null;
         });
-        MemberLoops loops = new MemberLoops(environment, "replica", options);
+        MemberLoops loops = new MemberLoops(environment, "replica", config.options());
         resources = new NodeResources(
                 config,
                 environment,

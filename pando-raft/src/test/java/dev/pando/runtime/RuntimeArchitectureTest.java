@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.pando.RaftOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -146,6 +147,26 @@ final class RuntimeArchitectureTest {
                         "node.SessionWiring",
                         "node.StateChangeNotifier",
                         "node.StatusPublisher");
+    }
+
+    @Test
+    void onlyTheEntryPointsUseRaftOptions() {
+        Stream<String> users = CLASSES.stream()
+                .flatMap(origin -> origin.getDirectDependenciesFromSelf().stream())
+                .filter(dependency -> dependency.getTargetClass().isEquivalentTo(RaftOptions.class))
+                .map(dependency -> dependency.getOriginClass().getName())
+                .map(name -> name.replace(RUNTIME, "").replaceFirst("[$].*", ""));
+
+        assertThat(users.distinct())
+                .as("RaftOptions starts members, so the rest of the runtime reads NodeOptions")
+                .containsExactlyInAnyOrder(
+                        "bootstrap.FailoverRehearsal",
+                        "bootstrap.MemberBootstrap",
+                        "bootstrap.MemberLauncher",
+                        "bootstrap.OptionsConverter",
+                        "bootstrap.PeerLauncher",
+                        "local.LocalMember",
+                        "offline.LocalRecovery");
     }
 
     /** Returns the index of a type's package in {@link #STATE_MACHINE_PACKAGES}, or -1. */

@@ -1,11 +1,14 @@
 package dev.pando.host.agent;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.pando.HostedGroup;
 import dev.pando.JoinException;
 import dev.pando.NoLeaderException;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.StartException;
 import dev.pando.StorageFailedException;
@@ -32,6 +35,7 @@ import dev.pando.storage.host.HostFence;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -501,11 +505,14 @@ final class Enrolment {
     private void startDiscovery() {
         obstacle = "The host waits for its peers to form a fleet. All of them need the same list of peers;"
                 + " see their logs.";
+        RaftOptions ofGroup = Raft.options()
+                .peers(resources.options().peers())
+                .electionTimeout(Duration.ofNanos(resources.electionNanos()));
         discovery = PeerDiscovery.forHost(
                 async.loop(),
                 resources.environment(),
                 resources.mux().channels(GroupNames.METADATA),
-                resources.options(),
+                toNodeOptions(ofGroup),
                 resources.address());
         async.onLoop(discovery).thenCompose(this::onDiscovered).whenComplete((done, failure) -> discovery = null);
     }

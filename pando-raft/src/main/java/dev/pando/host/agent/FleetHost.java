@@ -2,12 +2,12 @@ package dev.pando.host.agent;
 
 import dev.pando.AccessStatus;
 import dev.pando.HostOptions;
-import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.mux.Multiplexer;
 import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.Notices;
 import dev.pando.storage.ancestry.Ancestry;
@@ -36,7 +36,7 @@ public interface FleetHost {
     record Resources(
             String address,
             boolean hasFixedPort,
-            RaftOptions options,
+            NodeOptions options,
             HostOptions hostOptions,
             HostDirectory directory,
             Environment environment,

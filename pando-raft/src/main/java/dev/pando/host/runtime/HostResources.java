@@ -2,7 +2,6 @@ package dev.pando.host.runtime;
 
 import dev.pando.HostOptions;
 import dev.pando.InvalidDataException;
-import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.access.AccessControl;
 import dev.pando.core.membership.MemberId;
@@ -20,6 +19,7 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemoryBudgets;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.env.PolicyRecord;
 import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.storage.host.HostDirectory;
@@ -36,7 +36,7 @@ import org.slf4j.event.Level;
 /** What a host's replicas share: the environment, the data directory, and the port and connections. Thread-safe. */
 final class HostResources {
     final Environment environment;
-    final RaftOptions options;
+    final NodeOptions options;
     final HostOptions hostOptions;
     final HostLogger log;
     final AccessControl access;
@@ -69,7 +69,7 @@ final class HostResources {
      */
     HostResources(
             Environment environment,
-            RaftOptions options,
+            NodeOptions options,
             HostOptions hostOptions,
             String listen,
             FleetHost replicas,

@@ -1,5 +1,7 @@
 package dev.pando.host.runtime;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.Fleet;
 import dev.pando.HostOptions;
 import dev.pando.HostStatus;
@@ -54,7 +56,13 @@ public final class HostRuntime {
             Function<String, ? extends @Nullable RaftOptions> groups) {
         this.environment = environment;
         resources = new HostResources(
-                environment, options, hostOptions, listen, new FleetAccess(this), this::notListening, this::fail);
+                environment,
+                toNodeOptions(options),
+                hostOptions,
+                listen,
+                new FleetAccess(this),
+                this::notListening,
+                this::fail);
         replicas = new ReplicaTable(resources, groups);
         try {
             replicas.load();

@@ -1,5 +1,7 @@
 package dev.pando.host.runtime;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.ClosedException;
 import dev.pando.Fleet;
 import dev.pando.Host;
@@ -72,7 +74,7 @@ public final class LocalHost implements Host, AccessControlled {
         Objects.requireNonNull(listen, "listen");
         Objects.requireNonNull(groups, "groups");
         Objects.requireNonNull(hostOptions, "hostOptions");
-        WitnessChecks.checkHost(options);
+        WitnessChecks.checkHost(toNodeOptions(options));
         Interrupts.check("the host was started");
         RaftOptions placed = PeerLauncher.placeHost(options, listen);
         StartWatch watch = new StartWatch("host");
@@ -92,7 +94,8 @@ public final class LocalHost implements Host, AccessControlled {
             throw e;
         }
         EventLoop timer = host.runtime.resources.loop(LoopKind.DISK, "pando-host-rehearsal");
-        FailoverRehearsal.schedule(options, MemberLauncher.threads(options), timer, host.closed::isDone);
+        FailoverRehearsal.schedule(
+                host.runtime.resources.options, MemberLauncher.threads(options), timer, host.closed::isDone);
         return host;
     }
 

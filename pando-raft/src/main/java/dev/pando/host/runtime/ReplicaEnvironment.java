@@ -1,6 +1,5 @@
 package dev.pando.host.runtime;
 
-import dev.pando.RaftOptions;
 import dev.pando.access.AccessControl;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
@@ -14,6 +13,7 @@ import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemoryBudgets;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.env.ReplicaBudgets;
 import dev.pando.runtime.env.ReplicaLogLimiter;
 import dev.pando.runtime.env.RollbackCheck;
@@ -98,7 +98,7 @@ final class ReplicaEnvironment implements Environment {
     }
 
     @Override
-    public AccessControl access(RaftOptions options) {
+    public AccessControl access(NodeOptions options) {
         return host.access;
     }
 

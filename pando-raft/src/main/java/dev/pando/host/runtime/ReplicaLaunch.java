@@ -206,7 +206,7 @@ final class ReplicaLaunch {
         }
         failure = cause;
         if (intent == Intent.JOIN) {
-            after(LaunchFailures.abandonTimeoutMs(options), () -> stop(starting, cause));
+            after(LaunchFailures.abandonTimeoutMs(options.electionTimeoutMs()), () -> stop(starting, cause));
             starting.abandonJoin().whenComplete((hasLeft, ignored) -> loop.execute(() -> stop(starting, cause)));
         } else {
             stop(starting, cause);

@@ -1,5 +1,7 @@
 package dev.pando.host.runtime;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.ClosedException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
@@ -11,6 +13,7 @@ import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.call.MachineCall;
 import dev.pando.runtime.bootstrap.WitnessChecks;
 import dev.pando.runtime.env.AccessLifecycle;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.ReplicaRecord;
 import java.io.IOException;
@@ -192,8 +195,9 @@ final class ReplicaTable {
             throw new UnknownGroupException("The host at " + host.address + " has no options for group '" + group
                     + "': the function that was passed to host() returned null.");
         }
-        WitnessChecks.checkHost(options);
-        AccessLifecycle.checkGroup(group, options, host.options);
+        NodeOptions ofGroup = toNodeOptions(options);
+        WitnessChecks.checkHost(ofGroup);
+        AccessLifecycle.checkGroup(group, ofGroup, host.options);
         return options;
     }
 

@@ -1,14 +1,13 @@
 package dev.pando.internal.argument;
 
 import dev.pando.MachineContext;
-import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The factory of a state machine that was registered with {@link RaftOptions#machineInDirectory}.
+ * The factory of a state machine that was registered with {@code RaftOptions.machineInDirectory}.
  *
  * <p>A {@link RegisteredMachine} holds its factory as a {@link Supplier}, but this kind of factory needs a
  * {@link MachineContext}. This record is a supplier only to fit there. A member recognizes the type and calls
@@ -21,10 +20,6 @@ public record DirectoryFactory<C, R>(Function<MachineContext, ? extends StateMac
     @Override
     public Function<MachineContext, ? extends StateMachine<C, R>> function() {
         return context -> new FactoryCall(context).run(function);
-    }
-
-    public static boolean isUsedBy(RaftOptions options) {
-        return options.machines().stream().anyMatch(RegisteredMachine::hasDirectory);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
 import dev.pando.InvalidDataException;
-import dev.pando.RaftOptions;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
@@ -15,6 +14,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.runtime.statemachine.offline.BackupReplay;
@@ -70,7 +70,7 @@ public final class BackupRestorer implements AutoCloseable {
     }
 
     /** @throws InvalidDataException if a state machine's code is older than its version in the backup */
-    BackupRestorer checkVersions(RaftOptions options) {
+    BackupRestorer checkVersions(NodeOptions options) {
         String outdated = MachineRegistry.outdated(summary.machines(), new MachineRegistry(options.machines()).refs());
         if (outdated != null) {
             throw new InvalidDataException(source.name() + " was not restored. " + outdated);
@@ -85,7 +85,7 @@ public final class BackupRestorer implements AutoCloseable {
      *
      * @throws InvalidDataException if the backup cannot be replayed with these options
      */
-    public BackupRestorer advancing(Advance wanted, RaftOptions options, MachineDirectories directories)
+    public BackupRestorer advancing(Advance wanted, NodeOptions options, MachineDirectories directories)
             throws IOException {
         advance = wanted;
         if (wanted.isRequested() || hasMachines(options)) {
@@ -98,7 +98,7 @@ public final class BackupRestorer implements AutoCloseable {
     }
 
     /** At protocol level 1, a backup has no catalog, so only the options show that it has state machines. */
-    private boolean hasMachines(RaftOptions options) {
+    private boolean hasMachines(NodeOptions options) {
         return !options.machines().isEmpty() || summary.machines().stream().anyMatch(machine -> !machine.isRetired());
     }
 

@@ -10,6 +10,7 @@ import dev.pando.StateMachine;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Started;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.env.VirtualEnvironment;
 import dev.pando.runtime.local.LocalMember;
 import java.io.InputStream;
@@ -61,13 +62,13 @@ public final class FailoverRehearsal {
      * loop closes first, or the rehearsal has already started.
      */
     public static void schedule(
-            RaftOptions options, @Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled) {
+            NodeOptions options, @Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled) {
         schedule(options, threads, loop, isCancelled, () -> false);
     }
 
     /** @param isLoading postpones the rehearsal, which would compete with the member's restore and replay for the CPUs */
     static void schedule(
-            RaftOptions options,
+            NodeOptions options,
             @Nullable ThreadFactory threads,
             EventLoop loop,
             BooleanSupplier isCancelled,

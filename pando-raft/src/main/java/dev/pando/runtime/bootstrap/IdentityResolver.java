@@ -1,7 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
 import dev.pando.InvalidDataException;
-import dev.pando.RaftOptions;
 import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -14,6 +13,7 @@ import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.Quarantines;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.recovery.Displacement;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdentityResolver {
     private final Environment environment;
-    private final RaftOptions options;
+    private final NodeOptions options;
     private final MemberLogger log;
 
-    IdentityResolver(Environment environment, RaftOptions options, MemberLogger log) {
+    IdentityResolver(Environment environment, NodeOptions options, MemberLogger log) {
         this.environment = environment;
         this.options = options;
         this.log = log;

@@ -2,7 +2,6 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.local.LocalMember;
@@ -47,7 +46,7 @@ final class InitialCheckpoint {
     }
 
     static boolean isPossible(NodeConfig config) {
-        return DirectoryFactory.isUsedBy(config.options()) && config.highestLevel() >= FeatureLevel.CHECKPOINTS;
+        return config.options().hasMachineInDirectory() && config.highestLevel() >= FeatureLevel.CHECKPOINTS;
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
-import dev.pando.RaftOptions;
 import dev.pando.internal.FailureCause;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.storage.CorruptLogException;
@@ -19,8 +18,8 @@ public final class LaunchFailures {
     private LaunchFailures() {}
 
     /** Bounds the cleanup after a failed join, which cannot finish without a quorum. */
-    public static long abandonTimeoutMs(RaftOptions options) {
-        return (long) ABANDON_ELECTION_TIMEOUTS * options.electionTimeoutMs();
+    public static long abandonTimeoutMs(int electionTimeoutMs) {
+        return (long) ABANDON_ELECTION_TIMEOUTS * electionTimeoutMs;
     }
 
     /** Returns the error for a corrupt log whose repair could not start. */

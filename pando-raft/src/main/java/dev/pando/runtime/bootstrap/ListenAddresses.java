@@ -1,8 +1,8 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.internal.Failures;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.transport.Address;
 import java.io.IOException;
 
@@ -14,7 +14,7 @@ public final class ListenAddresses {
     private ListenAddresses() {}
 
     /** Whether the member may listen on any address, which requires TLS or the insecure option. */
-    static boolean mayBeAny(RaftOptions options) {
+    static boolean mayBeAny(NodeOptions options) {
         return options.isInsecure() || options.tls() != null;
     }
 
@@ -24,7 +24,7 @@ public final class ListenAddresses {
      *
      * @throws StartException if the address is invalid, or is not loopback when loopback is required
      */
-    public static String toBind(String listen, RaftOptions options) throws IOException {
+    public static String toBind(String listen, NodeOptions options) throws IOException {
         Address address = parse(listen);
         if (options.transport() != null || listen.equals(NoNetwork.ADDRESS)) {
             return address.toString();
@@ -46,7 +46,7 @@ public final class ListenAddresses {
     }
 
     /** Returns the address that other members and clients use to reach this member. */
-    public static String toAdvertise(String listen, int port, RaftOptions options) {
+    public static String toAdvertise(String listen, int port, NodeOptions options) {
         String configured = options.advertise();
         if (configured != null) {
             return configured;

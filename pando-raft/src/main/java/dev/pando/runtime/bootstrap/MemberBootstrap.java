@@ -1,5 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
@@ -27,6 +29,7 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.env.PolicyRecord;
 import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.runtime.local.LocalMember;
@@ -63,7 +66,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberBootstrap {
     private final Environment environment;
-    private final RaftOptions options;
+
+    /** The application's own instance, for {@link LocalMember#options}. */
+    private final RaftOptions declared;
+
+    private final NodeOptions options;
     private final NodeConfig config;
     private final MemberLogger log;
 
@@ -98,10 +105,11 @@ public final class MemberBootstrap {
             CompletableFuture<Void> machinesCreated,
             Runnable checkFiles) {}
 
-    public MemberBootstrap(Environment environment, RaftOptions options) {
+    public MemberBootstrap(Environment environment, RaftOptions declared) {
         this.environment = environment;
         this.log = MemberLogger.of(NodeConfig.GROUP, environment);
-        this.options = options;
+        this.declared = declared;
+        this.options = toNodeOptions(declared);
         this.config = NodeConfig.from(options, environment);
         cleanup.push(environment::close);
     }
@@ -315,7 +323,7 @@ public final class MemberBootstrap {
                     new CompletableFuture<>());
             RaftNode node = new RaftNode(resources);
             CompletableFuture<Void> closed = loops.snapshotsGuard.newFuture();
-            LocalMember member = new LocalMember(node, resources, closed);
+            LocalMember member = new LocalMember(node, resources, declared, closed);
             node.onStop(new MemberShutdown(resources, node, member, listening, directory, closed));
             loops.attach(identity.member(), node::fail, node.components().repairCoordinator::found, log);
             if (environment.groupName() != null

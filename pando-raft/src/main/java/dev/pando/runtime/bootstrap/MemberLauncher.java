@@ -1,5 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.HostOptions;
 import dev.pando.InterruptedOperationException;
 import dev.pando.InvalidDataException;
@@ -95,7 +97,7 @@ public final class MemberLauncher implements AutoCloseable {
 
     /** Fails if the member would bootstrap at an address that a running cluster lists. None lists a port of 0. */
     private void yieldToRunningCluster() {
-        WitnessChecks.checkBootstrap(options);
+        WitnessChecks.checkBootstrap(toNodeOptions(options));
         int port = ListenAddresses.parse(listen).port();
         if (port != 0 && !holdsMember(port)) {
             awaitPhase(bootstrap -> bootstrap.watchAddress(listen));
@@ -200,7 +202,8 @@ public final class MemberLauncher implements AutoCloseable {
                     MemberLauncher::interrupted);
         } finally {
             repair.close();
-            long stopMs = Math.max(REPAIR_STOP_TIMEOUT_MS, LaunchFailures.abandonTimeoutMs(options));
+            long stopMs =
+                    Math.max(REPAIR_STOP_TIMEOUT_MS, LaunchFailures.abandonTimeoutMs(options.electionTimeoutMs()));
             endOf(repair, stopMs).join(); // even if interrupted: frees the port and directory
         }
     }
@@ -232,7 +235,7 @@ public final class MemberLauncher implements AutoCloseable {
     private MemberBootstrap nextPhase() {
         ThreadFactory threads = watch.watching(threads(options));
         if (transport == null) {
-            access = AccessLifecycle.open(options, new AuditLog());
+            access = AccessLifecycle.open(toNodeOptions(options), new AuditLog());
             transport = new StartupTransport(DenyListTransport.around(transport(options, listen, threads), access));
         }
         return new MemberBootstrap(
@@ -254,7 +257,7 @@ public final class MemberLauncher implements AutoCloseable {
             RaftOptions options, HostOptions hostOptions, String listen, StartWatch watch) {
         ThreadFactory threads = watch.watching(threads(options));
         String name = "pando-host-" + ListenAddresses.parse(listen).port();
-        AccessControl access = AccessLifecycle.open(options, new AuditLog());
+        AccessControl access = AccessLifecycle.open(toNodeOptions(options), new AuditLog());
         Transport transport = DenyListTransport.around(transport(options, listen, threads), access);
         SystemEnvironment system = new SystemEnvironment(threads, disk(options), transport, access, watch::report);
         try {
@@ -309,7 +312,8 @@ public final class MemberLauncher implements AutoCloseable {
     /** Keeps a member whose join has failed from remaining a voter. Returns the exception for the caller. */
     private static RaftException abandonJoin(RaftException failure, LocalMember member, RaftOptions options) {
         boolean hasLeft = member.abandonJoin()
-                .completeOnTimeout(false, LaunchFailures.abandonTimeoutMs(options), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(
+                        false, LaunchFailures.abandonTimeoutMs(options.electionTimeoutMs()), TimeUnit.MILLISECONDS)
                 .join(); // even if interrupted
         if (hasLeft) {
             String left = " The member had just become a voter and has left again, so its data cannot be reused: move"
@@ -327,7 +331,7 @@ public final class MemberLauncher implements AutoCloseable {
         if (listen.equals(NoNetwork.ADDRESS)) {
             return new NoNetwork();
         }
-        String advertised = ListenAddresses.toAdvertise(listen, 0, options);
+        String advertised = ListenAddresses.toAdvertise(listen, 0, toNodeOptions(options));
         Supplier<? extends Transport> custom = options.transport();
         if (custom != null) {
             return Objects.requireNonNull(custom.get(), "The transport factory returned null.");

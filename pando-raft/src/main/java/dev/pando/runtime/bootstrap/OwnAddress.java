@@ -1,8 +1,8 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.internal.argument.Loopback;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.transport.Address;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -22,7 +22,7 @@ record OwnAddress(String listen, String advertised) {
      * @param listen the address that the caller chose to listen on, if any
      * @throws StartException if there is no place, or if the choice could put a member in another member's place
      */
-    static List<OwnAddress> candidates(RaftOptions options, @Nullable String listen) {
+    static List<OwnAddress> candidates(NodeOptions options, @Nullable String listen) {
         checkReachable(options);
         String advertised = options.advertise();
         if (advertised != null) {
@@ -51,7 +51,7 @@ record OwnAddress(String listen, String advertised) {
     }
 
     /** Listens on all interfaces if that is allowed, because a host's own name often resolves to loopback there. */
-    private static OwnAddress of(Address own, @Nullable String listen, RaftOptions options) {
+    private static OwnAddress of(Address own, @Nullable String listen, NodeOptions options) {
         boolean isAnyInterface =
                 ListenAddresses.mayBeAny(options) && options.transport() == null && !Loopback.is(own.toString());
         String chosen = listen != null ? listen : isAnyInterface ? ":" + own.port() : own.toString();
@@ -59,7 +59,7 @@ record OwnAddress(String listen, String advertised) {
     }
 
     /** Fails at once if the member could listen only on loopback, where a peer would never reach it. */
-    private static void checkReachable(RaftOptions options) {
+    private static void checkReachable(NodeOptions options) {
         if (ListenAddresses.mayBeAny(options) || options.transport() != null) {
             return;
         }

@@ -2,9 +2,7 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.AccessStatus;
 import dev.pando.JoinException;
-import dev.pando.Raft;
 import dev.pando.RaftException;
-import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
@@ -16,6 +14,7 @@ import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.env.PolicyRequirement;
 import dev.pando.runtime.peer.Redial;
 import dev.pando.runtime.peer.StatusProbe;
@@ -174,12 +173,11 @@ public final class PeerDiscovery {
      * Decides whether a host bootstraps its fleet's metadata group. Called on the loop.
      *
      * @param channels that group's transport, which is closed when the result completes or is cancelled
+     * @param options the defaults, with the host's peers and election timeout
      */
     public static CompletableFuture<Discovered> forHost(
-            EventLoop loop, Environment environment, Transport channels, RaftOptions host, String address) {
-        NodeConfig config = NodeConfig.from(
-                Raft.options().peers(host.peers()).electionTimeout(Duration.ofMillis(host.electionTimeoutMs())),
-                environment);
+            EventLoop loop, Environment environment, Transport channels, NodeOptions options, String address) {
+        NodeConfig config = NodeConfig.from(options, environment);
         CompletableFuture<Discovered> decision = new CompletableFuture<>();
         decision.whenComplete((found, failure) -> channels.close());
         PeerDiscovery discovery = new PeerDiscovery(

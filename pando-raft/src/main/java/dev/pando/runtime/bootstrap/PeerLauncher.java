@@ -1,5 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
@@ -29,12 +31,12 @@ public final class PeerLauncher {
     /** @param restore the file to bootstrap from, if any */
     public static Member run(RaftOptions options, @Nullable String listen, @Nullable InitialData restore) {
         if (restore != null) {
-            WitnessChecks.checkBootstrap(options);
+            WitnessChecks.checkBootstrap(toNodeOptions(options));
         }
         if (options.peers().isEmpty()) {
             throw new IllegalStateException("To run a member, list the cluster's members with peers().");
         }
-        List<OwnAddress> candidates = OwnAddress.candidates(options, listen);
+        List<OwnAddress> candidates = OwnAddress.candidates(toNodeOptions(options), listen);
         // Peers on one machine may have separate working directories, so each must return to the port of its data.
         List<OwnAddress> withData = candidates.size() == 1 || options.isEphemeral()
                 ? List.of()
@@ -59,8 +61,9 @@ public final class PeerLauncher {
     public static RaftOptions placeHost(RaftOptions options, String listen) {
         return options.peers().isEmpty()
                 ? options
-                : options.advertise(
-                        OwnAddress.candidates(options, listen).get(0).advertised());
+                : options.advertise(OwnAddress.candidates(toNodeOptions(options), listen)
+                        .get(0)
+                        .advertised());
     }
 
     private static Path defaultDataDir(OwnAddress own) {

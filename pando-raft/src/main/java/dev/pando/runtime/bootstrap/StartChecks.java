@@ -1,6 +1,5 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.RaftOptions;
 import dev.pando.core.StoredLog;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
@@ -8,6 +7,7 @@ import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Quarantines;
 import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.env.RollbackCheck;
 import dev.pando.runtime.membership.DuplicateMemberCheck;
 import dev.pando.runtime.node.RaftNode;
@@ -28,10 +28,10 @@ final class StartChecks {
     private final NodeResources resources;
     private final Identity identity;
     private final Environment environment;
-    private final RaftOptions options;
+    private final NodeOptions options;
     private final StoredLog stored;
 
-    StartChecks(RaftNode node, NodeResources resources, Identity identity, RaftOptions options) {
+    StartChecks(RaftNode node, NodeResources resources, Identity identity, NodeOptions options) {
         this.node = node;
         this.resources = resources;
         this.identity = identity;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.internal.FailureCause;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.storage.directory.Identity;
 import java.nio.file.Path;
 
@@ -15,7 +15,7 @@ public final class WitnessChecks {
 
     private WitnessChecks() {}
 
-    static void checkBootstrap(RaftOptions options) {
+    static void checkBootstrap(NodeOptions options) {
         if (options.isWitness()) {
             throw new StartException("A witness() (--witness) cannot start a cluster or restore a backup. Do that on a"
                     + " full member, and have the witness join it, or list both among the peers.");
@@ -23,7 +23,7 @@ public final class WitnessChecks {
     }
 
     /** Checks the options of a host, or of one of its groups. */
-    public static void checkHost(RaftOptions options) {
+    public static void checkHost(NodeOptions options) {
         if (options.isWitness()) {
             throw new StartException("Hosts and their groups do not support witness() (--witness). Remove the option.");
         }
@@ -33,7 +33,7 @@ public final class WitnessChecks {
      * Returns whether the options ask for another role than the stored one, and may change it because the member has
      * never finished joining. The caller must also check that the log is empty.
      */
-    static boolean correctsRole(RaftOptions options, Identity stored) {
+    static boolean correctsRole(NodeOptions options, Identity stored) {
         boolean isRoleDifferent = stored.admission().isWitness() != options.isWitness();
         boolean hasNeverJoined = stored.state() == Identity.State.JOINING;
         boolean isReadReplica = stored.admission().isReplica();
@@ -41,7 +41,7 @@ public final class WitnessChecks {
         return isRoleDifferent && hasNeverJoined && !isReadReplica && usesDefaultStore;
     }
 
-    static void checkStoredRole(RaftOptions options, Identity stored, Path directory) {
+    static void checkStoredRole(NodeOptions options, Identity stored, Path directory) {
         boolean wasWitness = stored.admission().isWitness();
         if (wasWitness == options.isWitness()) {
             return;

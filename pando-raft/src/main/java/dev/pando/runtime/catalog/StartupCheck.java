@@ -1,12 +1,12 @@
 package dev.pando.runtime.catalog;
 
-import dev.pando.RaftOptions;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class StartupCheck {
      * @param latest the latest configuration in the member's log
      * @param contents reads the log and the snapshot
      */
-    public static @Nullable String mismatch(RaftOptions options, Configuration latest, Supplier<Contents> contents) {
+    public static @Nullable String mismatch(NodeOptions options, Configuration latest, Supplier<Contents> contents) {
         if (options.isWitness()) {
             return null;
         }

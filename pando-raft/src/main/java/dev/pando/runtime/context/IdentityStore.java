@@ -1,8 +1,8 @@
 package dev.pando.runtime.context;
 
-import dev.pando.Raft;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.argument.OptionDefaults;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.status.Dispute;
@@ -24,8 +24,6 @@ import org.slf4j.event.Level;
  * loop whenever it changes. Called on the node's loop, except for the accessors, which any thread may call.
  */
 public final class IdentityStore {
-    private static final int DEFAULT_ELECTION_TIMEOUT_MS = Raft.options().electionTimeoutMs();
-
     private final MemberLoops loops;
     private final DataDirectory directory;
     private final MemberLogger log;
@@ -62,12 +60,12 @@ public final class IdentityStore {
     public int electionTimeoutMs() {
         Identity current = identity;
         boolean isDefault = current.electionTimeoutMs() == 0 && current.hasHistory();
-        return isDefault ? DEFAULT_ELECTION_TIMEOUT_MS : current.electionTimeoutMs();
+        return isDefault ? OptionDefaults.ELECTION_TIMEOUT_MS : current.electionTimeoutMs();
     }
 
     /** Saves the longest election timeout in use, if it has changed. If the disk is full, it retries. */
     public void setElectionTimeoutMs(int timeoutMs) {
-        int stored = timeoutMs == DEFAULT_ELECTION_TIMEOUT_MS ? 0 : timeoutMs;
+        int stored = timeoutMs == OptionDefaults.ELECTION_TIMEOUT_MS ? 0 : timeoutMs;
         if (stored != identity.electionTimeoutMs()) {
             save(identity.withElectionTimeoutMs(stored), () -> {}, full -> saveLater());
         }

@@ -1,13 +1,12 @@
 package dev.pando.runtime.context;
 
-import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.env.NodeOptions;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
@@ -20,7 +19,7 @@ import java.util.function.IntSupplier;
  * @param allowedLevel see {@link Environment#allowedLevel}
  */
 public record NodeConfig(
-        RaftOptions options, CoreOptions core, int highestLevel, int wantedLevel, IntSupplier allowedLevel) {
+        NodeOptions options, CoreOptions core, int highestLevel, int wantedLevel, IntSupplier allowedLevel) {
     /** The id of the only Raft group that a member runs. */
     public static final long GROUP = 0;
 
@@ -28,11 +27,11 @@ public record NodeConfig(
     private static final int ELECTION_TICKS = 20;
 
     /** Creates the settings of a member that has no state machine of the application's own. */
-    public NodeConfig(RaftOptions options, CoreOptions core, int highestLevel) {
+    public NodeConfig(NodeOptions options, CoreOptions core, int highestLevel) {
         this(options, core, highestLevel, ProtocolLevel.AUTOMATIC, () -> highestLevel);
     }
 
-    public static NodeConfig from(RaftOptions options, Environment environment) {
+    public static NodeConfig from(NodeOptions options, Environment environment) {
         CoreOptions bounds = environment.bounds();
         CoreOptions core = new CoreOptions(
                 Math.max(1, options.electionTimeoutMs() / ELECTION_TICKS),
@@ -69,7 +68,7 @@ public record NodeConfig(
     /** The automatic level while some member does not support state machine versions. */
     public int baseLevel() {
         return Math.min(
-                highestLevel, DirectoryFactory.isUsedBy(options) ? FeatureLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
+                highestLevel, options.hasMachineInDirectory() ? FeatureLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
     }
 
     /** Whether this member is a witness. A member whose data directory records the other role does not start. */

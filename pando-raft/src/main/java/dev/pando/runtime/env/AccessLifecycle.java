@@ -1,7 +1,6 @@
 package dev.pando.runtime.env;
 
 import dev.pando.Authorizer;
-import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.access.AccessControl;
 import dev.pando.access.AccessFile;
@@ -22,12 +21,12 @@ public final class AccessLifecycle {
     private AccessLifecycle() {}
 
     /** @throws StartException if the access file is unusable */
-    public static AccessControl open(RaftOptions options, Environment environment) {
+    public static AccessControl open(NodeOptions options, Environment environment) {
         return open(options, environment.isSilent() ? AuditLog.discarding() : new AuditLog());
     }
 
     /** @throws StartException if the access file is unusable */
-    public static AccessControl open(RaftOptions options, AuditLog audit) {
+    public static AccessControl open(NodeOptions options, AuditLog audit) {
         Path file = options.accessFile();
         if (file != null) {
             return AccessControl.byFile(read(file), audit);
@@ -42,7 +41,7 @@ public final class AccessLifecycle {
      *
      * @param loop the loop of the discovery or repair, whose closing ends the refreshes
      */
-    public static void refreshDuringStart(EventLoop loop, RaftOptions options, Environment environment) {
+    public static void refreshDuringStart(EventLoop loop, NodeOptions options, Environment environment) {
         boolean isOnHost = environment.groupName() != null; // a host refreshes for all its replicas
         if (options.accessFile() != null && !isOnHost) {
             repeat(loop, environment.access(options)::refresh);
@@ -50,7 +49,7 @@ public final class AccessLifecycle {
     }
 
     /** Rejects a group's options that set a policy which its host would not enforce. */
-    public static void checkGroup(String group, RaftOptions ofGroup, RaftOptions ofHost) {
+    public static void checkGroup(String group, NodeOptions ofGroup, NodeOptions ofHost) {
         Path file = ofGroup.accessFile();
         Authorizer authorizer = ofGroup.authorizer();
         boolean hasOtherFile = file != null && !file.equals(ofHost.accessFile());

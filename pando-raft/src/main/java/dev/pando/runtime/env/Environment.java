@@ -1,6 +1,5 @@
 package dev.pando.runtime.env;
 
-import dev.pando.RaftOptions;
 import dev.pando.access.AccessControl;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
@@ -61,7 +60,7 @@ public interface Environment extends AutoCloseable {
     }
 
     /** Returns the access control for a member or host that is starting. A host's replicas share the host's. */
-    default AccessControl access(RaftOptions options) {
+    default AccessControl access(NodeOptions options) {
         return AccessLifecycle.open(options, this);
     }
 

@@ -1,11 +1,9 @@
 package dev.pando.runtime.env;
 
 import dev.pando.RaftException;
-import dev.pando.RaftOptions;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.loop.ApplicationLoop;
@@ -74,11 +72,11 @@ public final class MemberLoops {
             BiConsumer<IOException, Runnable> readFailed,
             MemberLogger log) {}
 
-    public MemberLoops(Environment environment, String name, RaftOptions options) {
+    public MemberLoops(Environment environment, String name, NodeOptions options) {
         this.environment = environment;
         this.projectionLoopName = name + "-projection";
         this.withMachines = !options.machines().isEmpty();
-        LoopKind machineKind = DirectoryFactory.isUsedBy(options) ? LoopKind.STORES : LoopKind.MACHINES;
+        LoopKind machineKind = options.hasMachineInDirectory() ? LoopKind.STORES : LoopKind.MACHINES;
         this.node = environment.loop(LoopKind.RAFT, name + "-node", this::failMember);
         this.writer = environment.loop(LoopKind.LOG_WRITER, name + "-writer", this::failMember);
         this.reader = environment.loop(LoopKind.DISK, name + "-reader", this::failMember);

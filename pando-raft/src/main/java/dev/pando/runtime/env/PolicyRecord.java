@@ -1,7 +1,6 @@
 package dev.pando.runtime.env;
 
 import dev.pando.InvalidDataException;
-import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.access.AccessControl;
 import dev.pando.backup.BackupReader;
@@ -36,7 +35,7 @@ public final class PolicyRecord {
     }
 
     /** @throws StartException if the last run enforced a policy, and the options omit it */
-    public void check(RaftOptions options) {
+    public void check(NodeOptions options) {
         if (PolicyRequirement.isOmitted(access.status(), options) && isMarked()) {
             throw new StartException("This server has no access policy, but its last run in " + marker.directory()
                     + " enforced one. " + PolicyRequirement.REMEDY);
@@ -44,7 +43,7 @@ public final class PolicyRecord {
     }
 
     /** @throws StartException if the cluster of a backup enforced a policy, and the options omit it */
-    public void checkRestore(String backupName, BackupReader.Summary backup, RaftOptions options) {
+    public void checkRestore(String backupName, BackupReader.Summary backup, NodeOptions options) {
         if (backup.isPolicyEnforced() && PolicyRequirement.isOmitted(access.status(), options)) {
             throw new StartException("This server has no access policy, but the cluster of " + backupName
                     + " enforced one. Nothing was restored. " + PolicyRequirement.REMEDY);

@@ -1,7 +1,6 @@
 package dev.pando.runtime.env;
 
 import dev.pando.AccessStatus;
-import dev.pando.RaftOptions;
 import dev.pando.storage.Notices;
 
 /**
@@ -21,12 +20,12 @@ public final class PolicyRequirement {
     }
 
     /** Returns whether a server has no policy, and its options do not declare that to be intended. */
-    public static boolean isOmitted(AccessStatus server, RaftOptions options) {
+    public static boolean isOmitted(AccessStatus server, NodeOptions options) {
         return server.mode() == AccessStatus.Mode.OFF && !options.allowsNoPolicy();
     }
 
     /** Warns that a restore may have opened protected data. A server without TLS rarely has a policy to forget. */
-    public static void warnOfOpenRestore(AccessStatus server, RaftOptions options, Notices log) {
+    public static void warnOfOpenRestore(AccessStatus server, NodeOptions options, Notices log) {
         if (options.tls() != null && isOmitted(server, options)) {
             log.warn("This server has no access policy, so every client with a trusted certificate has all rights. A"
                     + " backup by Pando 0.7 or older does not record whether its cluster had a policy. If it had one,"

@@ -1,7 +1,6 @@
 package dev.pando.runtime.env;
 
 import dev.pando.HostOptions;
-import dev.pando.RaftOptions;
 import dev.pando.access.AccessControl;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LoopPool;
@@ -70,7 +69,7 @@ public final class PooledEnvironment implements Environment {
     }
 
     @Override
-    public AccessControl access(RaftOptions options) {
+    public AccessControl access(NodeOptions options) {
         return system.access(options);
     }
 

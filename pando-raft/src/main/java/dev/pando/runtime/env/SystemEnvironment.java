@@ -1,6 +1,5 @@
 package dev.pando.runtime.env;
 
-import dev.pando.RaftOptions;
 import dev.pando.access.AccessControl;
 import dev.pando.internal.argument.Loopback;
 import dev.pando.internal.loop.EventLoop;
@@ -89,7 +88,7 @@ public final class SystemEnvironment implements Environment {
     }
 
     @Override
-    public AccessControl access(RaftOptions options) {
+    public AccessControl access(NodeOptions options) {
         return access != null ? access : Environment.super.access(options);
     }
 

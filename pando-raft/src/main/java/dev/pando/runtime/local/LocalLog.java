@@ -11,14 +11,13 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
 import dev.pando.Projection;
-import dev.pando.Raft;
 import dev.pando.RaftException;
-import dev.pando.RaftOptions;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.CompactionIndex;
+import dev.pando.internal.argument.OptionDefaults;
 import dev.pando.internal.argument.Payloads;
 import dev.pando.internal.argument.StartIndex;
 import dev.pando.internal.argument.Timeouts;
@@ -34,6 +33,7 @@ import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.BudgetShare;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
 import dev.pando.runtime.metrics.OngoingFailures;
@@ -379,7 +379,7 @@ public final class LocalLog implements Log {
             throw new IllegalStateException("A projection needs a raw log, but state machines are registered. Query the"
                     + " state machines instead.");
         }
-        RaftOptions options = node.config().options();
+        NodeOptions options = node.config().options();
         if (options.retainBytes() > 0 || options.retainAge() != null) {
             throw new IllegalStateException("Retention deletes entries that a projection needs. Remove retainBytes and"
                     + " retainAge from every member's options: the projection compacts the log itself.");
@@ -532,8 +532,7 @@ public final class LocalLog implements Log {
 
     /** A single member whose application has raised the limit gets all of it. */
     private static BudgetShare pendingBudget(NodeContext node) {
-        boolean isRaised =
-                node.config().options().maxPendingBytes() > Raft.options().maxPendingBytes();
+        boolean isRaised = node.config().options().maxPendingBytes() > OptionDefaults.MAX_PENDING_BYTES;
         return isRaised && node.budgets().host() == null
                 ? BudgetShare.UNLIMITED
                 : node.budgets().pending();

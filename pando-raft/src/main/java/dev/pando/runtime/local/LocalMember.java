@@ -63,6 +63,7 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
     private final NodeContext node;
+    private final RaftOptions options;
     private final NodeComponents components;
     private final LocalLog log;
     private final LocalSync sync;
@@ -82,8 +83,9 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     private final @Nullable ThreadFactory taskThreads;
 
     /** @param closed completes when the member has released its resources */
-    public LocalMember(RaftNode node, NodeResources resources, CompletableFuture<Void> closed) {
+    public LocalMember(RaftNode node, NodeResources resources, RaftOptions options, CompletableFuture<Void> closed) {
         this.node = node;
+        this.options = options;
         this.components = node.components();
         this.loops = resources.loops();
         this.callbacks = resources.loops().callbacks;
@@ -170,7 +172,7 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
 
     @Override
     public Optional<RaftOptions> options() {
-        return Optional.of(node.config().options());
+        return Optional.of(options);
     }
 
     @Override

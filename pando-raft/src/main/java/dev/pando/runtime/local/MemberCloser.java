@@ -4,7 +4,6 @@ import dev.pando.InterruptedOperationException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.RaftOptions;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
@@ -12,6 +11,7 @@ import dev.pando.internal.call.PendingCalls;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.node.CallWindDown;
 import dev.pando.runtime.node.ClosingSnapshot;
@@ -150,7 +150,7 @@ final class MemberCloser {
         tasks.close();
         watch.start();
         awaitCalls();
-        RaftOptions options = node.config().options();
+        NodeOptions options = node.config().options();
         if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
             tryToLeave(leaveTimeoutMs());
         }

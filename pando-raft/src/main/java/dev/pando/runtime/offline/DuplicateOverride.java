@@ -1,9 +1,9 @@
 package dev.pando.runtime.offline;
 
 import dev.pando.InvalidDataException;
-import dev.pando.RaftOptions;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.Interrupts;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
@@ -23,8 +23,8 @@ public final class DuplicateOverride {
 
     private DuplicateOverride() {}
 
-    /** Implements {@link RaftOptions#overrideDuplicate}. */
-    public static boolean run(RaftOptions options) {
+    /** Implements {@code RaftOptions.overrideDuplicate}. */
+    public static boolean run(NodeOptions options) {
         Path path = options.dataDir();
         if (path == null) {
             throw new IllegalStateException("To override a refusal, set the data directory with dataDir().");

@@ -1,5 +1,7 @@
 package dev.pando.runtime.offline;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
 import dev.pando.Peer;
@@ -315,7 +317,11 @@ public final class LocalRecovery implements Recovery {
         ReplayedDirectory replayed = opened.replayed();
         MachineDirectories directories = new MachineDirectories(replayed.disk(), replayed.group(), path);
         return new IndexAdvance(
-                ReplaySource.Purpose.RECOVERY, SurvivorLog.open(overlay), path, application, directories);
+                ReplaySource.Purpose.RECOVERY,
+                SurvivorLog.open(overlay),
+                path,
+                toNodeOptions(application),
+                directories);
     }
 
     /** Returns the least disk space that the copy before the recovery needs. */

@@ -2,7 +2,6 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
@@ -87,7 +86,7 @@ public final class InitialFilesComparison {
 
     /** Adds the origins to this member's report. Called on the node's loop. */
     public void addTo(PeerReport.Builder report) {
-        if (!DirectoryFactory.isUsedBy(node.config().options())) {
+        if (!node.config().options().hasMachineInDirectory()) {
             return;
         }
         if (runner.isRestoring()) { // an instance may not have read its origin yet

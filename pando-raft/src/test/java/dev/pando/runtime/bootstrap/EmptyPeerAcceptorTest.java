@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.AccessStatus;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 final class EmptyPeerAcceptorTest {
     private static final Hello PROBE = new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 7);
 
-    private final NodeConfig config = new NodeConfig(Raft.options().peers("a:1,b:1"), CoreOptions.DEFAULT, 2);
+    private final NodeConfig config =
+            new NodeConfig(toNodeOptions(Raft.options().peers("a:1,b:1")), CoreOptions.DEFAULT, 2);
     private final BootstrapPlan plan = BootstrapPlan.of(config, false);
 
     private Verdict greet(Hello hello, Path otherData) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,7 +71,7 @@ final class FailoverRehearsalTest {
                     calls.add(method.getName());
                     return null;
                 });
-        FailoverRehearsal.schedule(options, Thread::new, loop, () -> false);
+        FailoverRehearsal.schedule(toNodeOptions(options), Thread::new, loop, () -> false);
         return calls.contains("schedule");
     }
 
@@ -83,7 +84,8 @@ final class FailoverRehearsalTest {
                     return null;
                 });
         BooleanSupplier isLoading = () -> timers.size() < 3;
-        FailoverRehearsal.schedule(Raft.options().rehearseFailover(), Thread::new, loop, () -> true, isLoading);
+        FailoverRehearsal.schedule(
+                toNodeOptions(Raft.options().rehearseFailover()), Thread::new, loop, () -> true, isLoading);
 
         for (int i = 0; i < 3; i++) {
             timers.get(i).run();

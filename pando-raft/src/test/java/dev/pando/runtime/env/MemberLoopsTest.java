@@ -1,5 +1,6 @@
 package dev.pando.runtime.env;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class MemberLoopsTest {
     private final Environment environment =
             new SystemEnvironment(Thread::new, new InMemoryDisk(), new VirtualEnvironment().transport());
-    private final MemberLoops loops = new MemberLoops(environment, "test", Raft.options());
+    private final MemberLoops loops = new MemberLoops(environment, "test", toNodeOptions(Raft.options()));
     private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
 
     @AfterEach

@@ -1,5 +1,6 @@
 package dev.pando.runtime.peer;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
@@ -107,7 +108,7 @@ final class PeerConnectionsTest {
             case "group" -> 0L;
             case "core" -> new RaftCore(CoreOptions.DEFAULT, 0, SELF, HardState.INITIAL, StoredLog.EMPTY, 1);
             case "log" -> new MemberLogger(0);
-            case "config" -> new NodeConfig(Raft.options(), CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
+            case "config" -> new NodeConfig(toNodeOptions(Raft.options()), CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
             case "configuration" -> Configuration.of(OTHER).atLevel(clusterLevel);
             default -> throw new AssertionError("Unexpected call: " + method);
         };

@@ -1,5 +1,7 @@
 package dev.pando.runtime.quiescence;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
+
 import dev.pando.Raft;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.Event;
@@ -80,7 +82,7 @@ final class TestReplica implements Replica {
             case "schedule" -> time.schedule((long) arguments[0], () -> run((Runnable) arguments[1]));
             default -> throw new AssertionError("Unexpected call: " + method);
         });
-        NodeConfig config = new NodeConfig(Raft.options(), CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
+        NodeConfig config = new NodeConfig(toNodeOptions(Raft.options()), CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
         return fake(NodeContext.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "loop" -> loop;
             case "config" -> config;

@@ -1,5 +1,6 @@
 package dev.pando.testkit.world;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,7 +92,7 @@ final class RestorationCrashTest {
             new BackupRestorer(directory, backup, ProtocolLevel.HIGHEST)
                     .advancing(
                             new Advance(advanceBy, 0),
-                            Raft.options(),
+                            toNodeOptions(Raft.options()),
                             new MachineDirectories(machine.disk(), null, path))
                     .run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
         } catch (IOException | RaftException e) {

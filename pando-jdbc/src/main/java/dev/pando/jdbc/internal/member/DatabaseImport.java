@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.member;
 
+import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.MachineType;
@@ -115,7 +116,8 @@ final class DatabaseImport implements InitialData, AutoCloseable {
                 throw new IOException("The file has changed during the start. Stop the application that uses it.");
             }
             Map<MachineType<?, ?>, Path> databases = Map.of(typeOfDriver(), copy());
-            new dev.pando.runtime.statemachine.offline.DatabaseImport(options, databases, hash).writeTo(backup, 0);
+            new dev.pando.runtime.statemachine.offline.DatabaseImport(toNodeOptions(options), databases, hash)
+                    .writeTo(backup, 0);
         } catch (IOException | SQLException e) {
             throw failure(e);
         }

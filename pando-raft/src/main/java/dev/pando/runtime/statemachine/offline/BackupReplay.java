@@ -1,7 +1,6 @@
 package dev.pando.runtime.statemachine.offline;
 
 import dev.pando.InvalidDataException;
-import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.backup.ContentReader;
 import dev.pando.core.Ready;
@@ -19,6 +18,7 @@ import dev.pando.internal.evolution.CatalogHistory;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
@@ -67,7 +67,7 @@ public final class BackupReplay implements AutoCloseable {
     private final CallTracker calls = CallTracker.onCallerThread();
     private final Map<Integer, StoreContext> contexts = new TreeMap<>();
     private final Set<Integer> checkpointed = new HashSet<>();
-    private final RaftOptions options;
+    private final NodeOptions options;
     private final boolean ignoresRawEntries;
     private final Map<Integer, CatalogEntry> catalog = new TreeMap<>();
     private final Map<Integer, HostedMachine<?, ?>> machines = new TreeMap<>();
@@ -80,7 +80,7 @@ public final class BackupReplay implements AutoCloseable {
     private boolean hasEventSnapshot;
     private boolean hasHalted;
 
-    public BackupReplay(ReplaySource source, RaftOptions options, MachineDirectories directories) {
+    public BackupReplay(ReplaySource source, NodeOptions options, MachineDirectories directories) {
         this.directories = directories;
         this.level = source.level();
         this.source = source;

@@ -3,7 +3,6 @@ package dev.pando.runtime.statemachine.offline;
 import dev.pando.Backup;
 import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
-import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.backup.ImportFiles;
 import dev.pando.core.SnapshotPoint;
@@ -20,6 +19,7 @@ import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.runtime.statemachine.halt.SkipRegistry;
@@ -61,7 +61,7 @@ public final class DatabaseImport {
 
     private static final long MAX_TIME_MS = 1_000_000_000_000_000L;
 
-    private final RaftOptions options;
+    private final NodeOptions options;
     private final SecureRandom random = new SecureRandom();
     private final ClusterId cluster;
     private final CallTracker calls = CallTracker.onCallerThread();
@@ -71,14 +71,14 @@ public final class DatabaseImport {
 
     private record Source(RegisteredMachine<?, ?> spec, Path directory) {}
 
-    /** See {@link RaftOptions#importDatabases}. */
-    public DatabaseImport(RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases) {
+    /** See {@code RaftOptions.importDatabases}. */
+    public DatabaseImport(NodeOptions options, Map<? extends MachineType<?, ?>, Path> databases) {
         this(options, databases, null);
     }
 
     /** @param id the backup's cluster id, which a restored cluster records; null for a random one */
     public DatabaseImport(
-            RaftOptions options, Map<? extends MachineType<?, ?>, Path> databases, @Nullable ClusterId id) {
+            NodeOptions options, Map<? extends MachineType<?, ?>, Path> databases, @Nullable ClusterId id) {
         this.options = options;
         this.cluster = id != null ? id : new ClusterId(random.nextLong(), random.nextLong());
         boolean isLevelUnset = options.maxProtocolLevel() == 0;

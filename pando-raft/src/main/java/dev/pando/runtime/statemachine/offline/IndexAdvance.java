@@ -1,7 +1,6 @@
 package dev.pando.runtime.statemachine.offline;
 
 import dev.pando.InvalidDataException;
-import dev.pando.RaftOptions;
 import dev.pando.core.StoredLog;
 import dev.pando.core.TermRun;
 import dev.pando.core.membership.CatalogEntry;
@@ -9,6 +8,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Identity;
@@ -26,7 +26,7 @@ import java.util.List;
  */
 public final class IndexAdvance implements AutoCloseable {
     private final LogStore store;
-    private final RaftOptions application;
+    private final NodeOptions application;
     private final ReplaySource source;
     private final BackupReplay replay;
 
@@ -41,7 +41,7 @@ public final class IndexAdvance implements AutoCloseable {
             ReplaySource.Purpose purpose,
             LogStore store,
             Path path,
-            RaftOptions application,
+            NodeOptions application,
             MachineDirectories directories) {
         List<Configuration> known = store.recoveredLog().configurations().stream()
                 .map(StoredLog.ConfigurationAt::configuration)

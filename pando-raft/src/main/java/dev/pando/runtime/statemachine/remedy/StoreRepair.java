@@ -2,7 +2,6 @@ package dev.pando.runtime.statemachine.remedy;
 
 import dev.pando.ClosedException;
 import dev.pando.CorruptStoreException;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeResources;
@@ -138,7 +137,7 @@ public final class StoreRepair {
             loop.schedule(delayNanos, () -> repair(halt));
         } else if (halt.reason() != Halt.Reason.MISMATCH
                 && !halt.isCausedByFullDisk()
-                && DirectoryFactory.isUsedBy(resources.config().options())) {
+                && resources.config().options().hasMachineInDirectory()) {
             resources.loops().snapshots.execute(() -> verifyCheckpoints(halt, /* suspect= */ null));
         }
     }

@@ -1,9 +1,9 @@
 package dev.pando.runtime.statemachine.snapshot;
 
-import dev.pando.RaftOptions;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.service.BlockingSnapshots;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.NodeOptions;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.status.PeerReport;
@@ -58,7 +58,7 @@ public final class SnapshotTurns {
     }
 
     /** Returns whether a member with these options takes turns. */
-    public static boolean areNeeded(RaftOptions options) {
+    public static boolean areNeeded(NodeOptions options) {
         return options.machines().stream().anyMatch(machine -> machine.factory() instanceof BlockingSnapshots);
     }
 
