@@ -26,7 +26,7 @@ final class MachineMutants {
             Mutant.of(
                     "s19-read-before-apply",
                     "A read is served once its index is committed, even if it is not applied locally.",
-                    RAFT.edit("runtime/statemachine/query/MachineReader", "(index, task, this", "(0, task, this")),
+                    RAFT.edit("runtime/statemachine/query/ReadRunner", "(index, task, caller", "(0, task, caller")),
             Mutant.of(
                     "s19-read-does-not-ask-the-leader",
                     "A linearizable read is served from local state.",

@@ -113,7 +113,7 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
         this.halts = new HaltCalls(node, components.skips, loops, closer);
         this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {
-            components.machines.reader().submitThrough(log::submitCleanup);
+            components.machines.reader().cleanups().submitThrough(log::submitCleanup);
         }
         ControlledServers.add(this, this.closed);
     }

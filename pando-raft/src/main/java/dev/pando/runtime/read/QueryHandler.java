@@ -105,7 +105,7 @@ public final class QueryHandler {
     public void abandon(Connection connection, Packet.Query query) {
         withdraw(connection, query.requestId());
         if (machines != null) {
-            machines.reader().abandon(List.of(toMachineQuery(query, OptionalLong.empty())));
+            machines.reader().cleanups().abandon(List.of(toMachineQuery(query, OptionalLong.empty())));
         }
     }
 
@@ -116,6 +116,7 @@ public final class QueryHandler {
             responder.close();
             if (machines != null && !abandoned.isEmpty()) {
                 machines.reader()
+                        .cleanups()
                         .abandon(abandoned.stream()
                                 .map(query -> toMachineQuery(query, OptionalLong.empty()))
                                 .toList());

@@ -65,7 +65,7 @@ public final class RestartCleanup {
 
     /** Runs on the state machine loop. */
     private void askStateMachines() {
-        Map<Long, List<HostedMachine.Cleanup<?>>> cleanups = reader.sessionCleanups();
+        Map<Long, List<HostedMachine.Cleanup<?>>> cleanups = reader.cleanups().sessionCleanups();
         if (!cleanups.isEmpty()) {
             node.loop().execute(() -> cleanups.forEach(this::submitIfEnded));
         }
@@ -76,7 +76,7 @@ public final class RestartCleanup {
         Session session = sessions.get(id);
         boolean isOfEarlierRun = session != null && node.self().equals(session.owner()) && id != memberSession.id();
         if (session == null || isOfEarlierRun) {
-            reader.submitLater(cleanups);
+            reader.cleanups().submitLater(cleanups);
         }
     }
 }

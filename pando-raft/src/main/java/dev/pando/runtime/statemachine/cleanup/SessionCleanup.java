@@ -7,6 +7,7 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
+import dev.pando.runtime.statemachine.query.CleanupCommands;
 import dev.pando.runtime.statemachine.query.MachineReader;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -77,10 +78,11 @@ public final class SessionCleanup {
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Object> done = new CompletableFuture<>();
+        CleanupCommands commands = machines.cleanups();
         machines.afterQueuedReads(session.lastIndex(), () -> {
-            List<HostedMachine.Cleanup<?>> cleanups = machines.sessionCleanups().getOrDefault(id, List.of());
+            List<HostedMachine.Cleanup<?>> cleanups = commands.sessionCleanups().getOrDefault(id, List.of());
             CompletableFuture<?> unused =
-                    machines.submit(cleanups.stream()).whenComplete((result, failure) -> done.complete(true));
+                    commands.submit(cleanups.stream()).whenComplete((result, failure) -> done.complete(true));
         });
         return done;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the reads of {@link ConcurrentQueryable} state machines beside their commands, so that a long read does not
  * delay them.
  *
- * <p>{@link MachineReader} begins a read on the state machine loop, which pins the current version of the state, and
+ * <p>{@link ReadRunner} begins a read on the state machine loop, which pins the current version of the state, and
  * passes it to {@link #run}. The read then waits in a queue for a <em>worker</em>: one of a few event loops, which are
  * created as they are needed. The worker runs and closes the read. Called on the state machine loop, except where a
  * method says otherwise.
