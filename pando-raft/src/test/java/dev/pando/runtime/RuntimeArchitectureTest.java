@@ -130,6 +130,7 @@ final class RuntimeArchitectureTest {
                         "bootstrap.InitialCheckpoint",
                         "bootstrap.MemberBootstrap",
                         "bootstrap.MemberShutdown",
+                        "bootstrap.NodeStarter",
                         "local.LocalLog",
                         "local.LocalMember",
                         "local.LocalSessions",

@@ -73,7 +73,10 @@ final class ContainmentMutants {
             Mutant.of(
                     "start-does-not-check-machines",
                     "A member resumes with state machines that contradict its data.",
-                    RAFT.edit("runtime/bootstrap/MemberBootstrap", "checkMachines(found, path, backup != null);", "")),
+                    RAFT.edit(
+                            "runtime/bootstrap/MemberBootstrap",
+                            "data.checkMachines(found, path, backup != null);",
+                            "")),
             Mutant.of(
                     "join-does-not-check-machines",
                     "A server that cannot run the cluster's state machines is admitted.",

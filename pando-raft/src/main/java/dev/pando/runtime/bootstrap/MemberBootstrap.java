@@ -8,18 +8,11 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.access.AccessControl;
 import dev.pando.backup.BackupReader;
-import dev.pando.core.StoredLog;
-import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.PeerList;
-import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
-import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.catalog.CommandValidator;
-import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
@@ -38,23 +31,17 @@ import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.peer.Redial;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.runtime.statemachine.StateMachineRunner;
-import dev.pando.runtime.statemachine.instance.MachineDirectories;
-import dev.pando.runtime.statemachine.offline.Advance;
 import dev.pando.runtime.statemachine.offline.IndexAdvance;
-import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
-import dev.pando.storage.snapshot.AppliedFile;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -62,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a member: binds its address, opens its data directory, builds its node, and bootstraps a cluster, joins or
- * resumes. If a step fails, all resources are released. Runs on the caller's thread, and is used for one start.
+ * resumes. This class orders those steps, and releases all resources if one fails. {@link StartupData} works on the
+ * directory, and {@link NodeStarter} starts the node. Runs on the caller's thread, and is used for one start.
  */
 public final class MemberBootstrap {
     private final Environment environment;
@@ -73,6 +61,7 @@ public final class MemberBootstrap {
     private final NodeOptions options;
     private final NodeConfig config;
     private final MemberLogger log;
+    private final StartupData data;
 
     /** Releases what has been acquired so far, the latest first. */
     private final Deque<Runnable> cleanup = new ArrayDeque<>();
@@ -111,6 +100,7 @@ public final class MemberBootstrap {
         this.declared = declared;
         this.options = toNodeOptions(declared);
         this.config = NodeConfig.from(options, environment);
+        this.data = new StartupData(environment, config, log);
         cleanup.push(environment::close);
     }
 
@@ -148,7 +138,7 @@ public final class MemberBootstrap {
             cleanup.push(loop::close);
             AccessLifecycle.refreshDuringStart(loop, options, environment);
             Path path = dataDir(() -> ListenAddresses.parse(listen).port());
-            DataDirectory directory = open(path, Intent.RESUME, loop);
+            DataDirectory directory = data.open(path, Intent.RESUME, loop);
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             return StartupRepairFactory.create(environment, config, log, loop, directory, listen, via);
         });
@@ -184,7 +174,7 @@ public final class MemberBootstrap {
                     decision);
             Transport.Listening listening = bind(listen, discovery.acceptor());
             cleanup.push(listening::close);
-            DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
+            DataDirectory directory = data.open(dataDir(listening::port), Intent.JOIN, loop);
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             if (directory.identity().isPresent()) {
                 if (file != null) {
@@ -271,12 +261,12 @@ public final class MemberBootstrap {
         }
         try {
             if (backup != null) {
-                restoreInto(path, advertised, backup, advanceBy, loops, policy);
+                data.restoreInto(path, advertised, backup, advanceBy, loops, policy);
                 if (environment.groupName() == null) { // a host warns once for all groups
                     PolicyRequirement.warnOfOpenRestore(access.status(), options, log);
                 }
             }
-            DataDirectory directory = open(path, intent, loops.preallocator);
+            DataDirectory directory = data.open(path, intent, loops.preallocator);
             cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             policy.check(options);
             if (backup != null) {
@@ -293,10 +283,10 @@ public final class MemberBootstrap {
                 if (found.lastIndex() > 0) {
                     WitnessChecks.checkStoredRole(options, directory.identity().orElseThrow(), path);
                 }
-                checkMachines(found, path, backup != null);
+                data.checkMachines(found, path, backup != null);
             });
             if (!options.machines().isEmpty() && IndexAdvance.isDue(identity, store.recoveredLog())) {
-                skipLostIndexes(store, directory.path(), environment.wallClockMs(loops.preallocator));
+                data.skipLostIndexes(store, directory.path(), environment.wallClockMs(loops.preallocator));
                 store = directory.reopenGroup(NodeConfig.GROUP);
             }
             log.setTerm(store.recoveredHardState().term());
@@ -335,9 +325,7 @@ public final class MemberBootstrap {
             if (environment.watchesDataDirectory()) {
                 watchdog.schedule();
             }
-            CompletableFuture<Void> ready = bootstrapsWithFiles(identity, store)
-                    ? new InitialCheckpoint(node, resources, acceptor, member).bootstrap()
-                    : launch(node, resources, acceptor, member, identity, intent);
+            CompletableFuture<Void> ready = new NodeStarter(node, resources, acceptor, member).start(identity, intent);
             StateMachineRunner machines = node.components().machines;
             BooleanSupplier isLoading = () -> machines != null && (machines.isRestoring() || machines.isReplaying());
             ready.thenRun(() -> FailoverRehearsal.schedule(
@@ -350,54 +338,11 @@ public final class MemberBootstrap {
         }
     }
 
-    private void skipLostIndexes(LogStore store, Path path, long nowMs) throws IOException {
-        MachineDirectories directories = new MachineDirectories(environment, path);
-        try (IndexAdvance indexes =
-                new IndexAdvance(ReplaySource.Purpose.FIRST_START, store, path, options, directories)) {
-            try {
-                indexes.prepare(new Advance(0, nowMs), IndexAdvance.termBeforeRecovery(store.recoveredLog()));
-            } catch (InvalidDataException e) {
-                if (!indexes.mayBeLeftOut()) {
-                    throw e;
-                }
-                log.warn("A command halts a state machine, so this member uses the indexes of the lost entries again."
-                        + " If your code uses indexes as tokens, end the halt, stop the member, and recover it again.");
-                return;
-            }
-            indexes.writeTo(store);
-        }
-    }
-
     private void save(PolicyRecord policy) {
         if (environment.groupName() == null) {
             policy.save();
         } else {
             policy.leaveToHost();
-        }
-    }
-
-    private boolean bootstrapsWithFiles(Identity identity, LogStore store) {
-        return identity.state() == Identity.State.FOUNDING
-                && store.lastIndex() == 0
-                && InitialCheckpoint.isPossible(config);
-    }
-
-    private void checkMachines(LogStore store, Path path, boolean isRestored) {
-        List<StoredLog.ConfigurationAt> known = store.recoveredLog().configurations();
-        Configuration latest = known.isEmpty()
-                ? Configuration.EMPTY
-                : known.get(known.size() - 1).configuration();
-        String mismatch = StartupCheck.mismatch(options, latest, () -> ContentSurvey.of(store));
-        if (mismatch != null && isRestored && environment.groupName() != null) { // the host deletes the files
-            throw new InvalidDataException("The host's options for the group do not fit the backup. " + mismatch);
-        }
-        if (mismatch != null) {
-            throw new InvalidDataException(
-                    isRestored
-                            ? "The backup was restored into " + path
-                                    + ", but the options do not fit it. Correct them, then resume"
-                                    + " the member instead of restoring again. " + mismatch
-                            : "The options do not fit the data in " + path + ", which is unchanged. " + mismatch);
         }
     }
 
@@ -416,133 +361,5 @@ public final class MemberBootstrap {
 
     public static Path defaultDataDir(int port) {
         return Path.of("pando-data", Integer.toString(port));
-    }
-
-    private void restoreInto(
-            Path path,
-            String advertised,
-            BackupReader.Source backup,
-            long advanceBy,
-            MemberLoops loops,
-            PolicyRecord policy)
-            throws IOException {
-        try (DataDirectory directory = open(path, Intent.START, loops.preallocator)) {
-            policy.check(options);
-            MemberId member = new MemberId(environment.random(), environment.random());
-            ClusterId cluster = environment.newCluster();
-            try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
-                policy.checkRestore(backup.name(), restorer.summary(), options);
-                if (environment.groupName() == null) { // a host has chosen the id of its group
-                    BackupReader.Summary summary = restorer.summary();
-                    cluster = ClusterOrigins.restored(cluster, summary.cluster(), summary.trailerIndex());
-                }
-                Advance advance = new Advance(advanceBy, environment.wallClockMs(loops.preallocator));
-                restorer.checkVersions(options)
-                        .advancing(advance, options, new MachineDirectories(environment, directory.path()))
-                        .run(member, cluster, advertised);
-            }
-            Path folder = DataDirectory.groupFolder(path, NodeConfig.GROUP);
-            new AppliedFile(environment.disk(), folder, cluster)
-                    .writeUnused(options.machines().stream()
-                            .map(machine -> machine.type().id())
-                            .toList());
-        }
-    }
-
-    private DataDirectory open(Path path, Intent intent, EventLoop background) throws IOException {
-        LogOptions logOptions = new LogOptions(
-                options.segmentBytes(),
-                background,
-                new SplittableRandom(environment.random()),
-                config.highestLevel(),
-                environment.unfilledFrom(),
-                log,
-                environment.firstSegmentBytes());
-        return intent == Intent.RESUME
-                ? DataDirectory.openExisting(environment.disk(), path, logOptions, options.logStore())
-                : DataDirectory.open(environment.disk(), path, logOptions, options.logStore());
-    }
-
-    /** Starts the node on its event loop. The returned future completes when the member is ready. */
-    private CompletableFuture<Void> launch(
-            RaftNode node,
-            NodeResources resources,
-            ConnectionAcceptor acceptor,
-            LocalMember member,
-            Identity identity,
-            Intent intent) {
-        boolean empty = resources.store().lastIndex() == 0;
-        boolean joining = IdentityResolver.isJoining(identity, resources.store());
-        boolean isTogether = intent == Intent.START_TOGETHER;
-        CompletableFuture<Void> participating = new CompletableFuture<>();
-        boolean keepsFiles = InitialCheckpoint.isPossible(config);
-        boolean isUnfinished = keepsFiles && InitialCheckpoint.mayBeUnfinished(resources.store(), identity.member());
-        Runnable participate = () -> participating.complete(null);
-        Runnable begin = () -> {
-            if (node.isStopped()) {
-                return;
-            }
-            if (keepsFiles && isTogether) {
-                new InitialCheckpoint(node, resources, acceptor, member)
-                        .bootstrapWith(identity.admission().via(), participate);
-                return;
-            }
-            if (isUnfinished) {
-                new InitialCheckpoint(node, resources, acceptor, member).resume(() -> {
-                    if (joining) {
-                        node.components().lifecycle.join(identity.admission());
-                    }
-                    participate.run();
-                });
-                return;
-            }
-            acceptor.attach(node);
-            node.start();
-            afterMachinesAreCreated(node, resources, () -> {
-                if (identity.state() == Identity.State.FOUNDING && empty) {
-                    node.components().bootstrap.start(List.of());
-                } else if (isTogether) {
-                    node.components().bootstrap.start(identity.admission().via());
-                    participating.complete(null);
-                } else if (joining) {
-                    node.components().lifecycle.join(identity.admission());
-                }
-            });
-            if (!isTogether) {
-                participating.complete(null);
-            }
-        };
-        boolean resumed =
-                (identity.state() == Identity.State.ESTABLISHED && !joining) || (joining && intent == Intent.RESUME);
-        if (resumed || isTogether) {
-            CompletableFuture<?> unused = resources.voting().whenComplete((done, failure) -> {
-                if (failure != null) {
-                    participating.completeExceptionally(failure);
-                    node.loop().execute(() -> node.fail(failure)); // no caller is waiting to see this failure
-                }
-            });
-        }
-        StartChecks checks = new StartChecks(node, resources, identity, options);
-        Runnable checked = checks.afterChecks(intent, begin);
-        if (resumed) {
-            checks.afterScreening(checked);
-        } else {
-            node.loop().execute(checked);
-        }
-        if (isUnfinished) {
-            CompletableFuture<?> unused =
-                    member.closed().whenComplete((done, failure) -> Futures.complete(participating, null, failure));
-            return resumed ? participating : participating.thenCompose(done -> resources.voting());
-        }
-        return resumed || isTogether ? participating : resources.voting();
-    }
-
-    /** Runs a task on the node's loop, unless a state machine's factory stops the member first. */
-    private static void afterMachinesAreCreated(RaftNode node, NodeResources resources, Runnable task) {
-        if (node.components().machines == null) {
-            task.run();
-            return;
-        }
-        resources.loops().machines.execute(() -> node.executeUnlessStopped(task));
     }
 }
