@@ -82,7 +82,7 @@ final class EvaluationMutants {
             Mutant.of(
                     "evaluation-backlog-delays-a-clients-renewal",
                     "A client numbers all its commands at once.",
-                    RAFT.edit("client/append/ClientAppender", "pace.admits(window.size(), loop.nanoTime())", "true")),
+                    RAFT.edit("client/append/ServicePacer", "pace.admits(window.size(), loop.nanoTime())", "true")),
             Mutant.of(
                     "evaluation-batch-has-no-time-bound",
                     "Other state machines wait for all queued handlers.",

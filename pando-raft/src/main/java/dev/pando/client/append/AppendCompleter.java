@@ -2,9 +2,11 @@ package dev.pando.client.append;
 
 import dev.pando.Appended;
 import dev.pando.RaftException;
+import dev.pando.internal.command.SendQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
@@ -61,6 +63,21 @@ public final class AppendCompleter {
             completion.run();
         } else {
             batch.add(completion);
+        }
+    }
+
+    /** Fails an append that has no sequence number, unless its caller has withdrawn it. */
+    void failUnsent(ClientAppend append, RaftException why) {
+        boolean isWithdrawn = append.withdraw();
+        if (isWithdrawn) {
+            fail(append, why);
+        }
+    }
+
+    /** Empties a queue of appends that have no sequence number, and fails each of them. */
+    void failAllUnsent(SendQueue<ClientAppend> unsent, String why, Function<String, RaftException> notDone) {
+        for (ClientAppend append = unsent.poll(); append != null; append = unsent.poll()) {
+            failUnsent(append, notDone.apply(why));
         }
     }
 

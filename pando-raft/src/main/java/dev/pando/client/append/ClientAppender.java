@@ -1,8 +1,6 @@
 package dev.pando.client.append;
 
 import dev.pando.AccessDeniedException;
-import dev.pando.Appended;
-import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
@@ -13,8 +11,6 @@ import dev.pando.internal.command.CallShedder;
 import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
-import dev.pando.internal.command.OverloadRule;
-import dev.pando.internal.command.PacedWindow;
 import dev.pando.internal.command.ResultChunks;
 import dev.pando.internal.command.SendQueue;
 import dev.pando.internal.loop.EventLoop;
@@ -35,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a client's appends. It opens a session for the first payload, assigns sequence numbers, and retries under the
  * same numbers, through any member, until the payloads are committed. A payload gets a second sequence number only if
- * it provably never entered the log under the first (see {@link RejectedSession}). Runs on the client's event loop.
+ * it provably never entered the log under the first (see {@link RejectedSession}).
+ *
+ * <p>{@link VersionGate}, {@link ServicePacer} and {@link CommandLimit} decide when a queued command may be sent, and
+ * {@link AppendResults} interprets the responses. Runs on the client's event loop.
  */
 public final class ClientAppender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
@@ -59,15 +58,10 @@ public final class ClientAppender {
     private final SessionKeepAlive keepAlive;
     private final RetryPacer pacer;
     private final HaltFailover halts;
-    private final BiConsumer<Consumer<Packet.StatusReply>, Consumer<RaftException>> levelFetcher;
+    private final ServicePacer services;
+    private final VersionGate versions;
+    private final AppendResults results;
     private final CommandLimit commands = new CommandLimit();
-
-    /**
-     * Paces the commands of all services, because a client does not know which of them are transactional. It applies
-     * only if the client may hold a lock, or while the leader is overloaded.
-     */
-    private final PacedWindow pace = new PacedWindow(MAX_IN_FLIGHT);
-
     private final ResultChunks chunks = new ResultChunks();
 
     /** Appends that have no sequence number yet. */
@@ -82,22 +76,7 @@ public final class ClientAppender {
     /** Set while a rejected session waits for late responses. */
     private EventLoop.@Nullable Timer settleTimer;
 
-    /** A command that needs more than this waits for a new reading. */
-    private final KnownVersions known = new KnownVersions();
-
-    private final CallShedder<ClientAppend> shedder;
-
-    /** Whether the client has used a state machine other than a service. */
-    private boolean mayHoldLock;
-
-    /** The shortest time in which a service's command has completed. */
-    private long quickestNanos = Long.MAX_VALUE;
-
-    private boolean isFetchingLevel;
     private boolean isHoldingNewAppends;
-
-    /** Why the last member used does not apply commands; empty if no halt is known. */
-    private volatile String haltReason = "";
 
     /**
      * @param requestIds supplies request ids that are unique on the connection
@@ -114,14 +93,15 @@ public final class ClientAppender {
             long ttlMs,
             boolean renewsIdleSession,
             BiConsumer<Consumer<Packet.StatusReply>, Consumer<RaftException>> levelFetcher) {
-        this.levelFetcher = levelFetcher;
         this.loop = loop;
         this.link = link;
         this.completer = completer;
         this.session = new AppendSession(loop, link, random, requestIds, ttlMs);
         this.pacer = new RetryPacer(loop, link, random, this::rewind, this::proceed);
         this.halts = new HaltFailover(loop, link);
-        this.shedder = new CallShedder<>(loop, window, pace, new Backlog());
+        this.services = new ServicePacer(loop, window, MAX_IN_FLIGHT, new Backlog());
+        this.versions = new VersionGate(waiting, completer, levelFetcher, this::proceed);
+        this.results = new AppendResults(loop, window, completer, halts, services, commands);
         this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
             public void renew(boolean isRetry) {
@@ -159,18 +139,13 @@ public final class ClientAppender {
             pacer.becameBusy();
             commands.becameBusy(loop.nanoTime());
         }
-        if (isForService(append)) {
-            shedder.queued();
-        } else if (!mayHoldLock) {
-            mayHoldLock = true;
-            pace.protectLocks();
-        }
+        services.queued(append);
         waiting.add(append);
     }
 
     /** See {@link CallShedder#start}. Called on the caller's thread. */
     public void startCall(ClientAppend append, long timeoutNanos) {
-        shedder.start(append, timeoutNanos);
+        services.startCall(append, timeoutNanos);
     }
 
     private final class Backlog implements CallShedder.Sender<ClientAppend> {
@@ -181,7 +156,7 @@ public final class ClientAppender {
 
         @Override
         public void reject(List<ClientAppend> rejected, String reason) {
-            rejected.forEach(append -> failUnsent(append, CommandOutcome.failureFor(reason)));
+            rejected.forEach(append -> completer.failUnsent(append, CommandOutcome.failureFor(reason)));
             completer.flush();
         }
 
@@ -189,10 +164,6 @@ public final class ClientAppender {
         public void update(Packet.Append.Timeouts timeouts) {
             session.sendTimeouts(timeouts);
         }
-    }
-
-    private static boolean isForService(@Nullable ClientAppend append) {
-        return append != null && append.times() != null;
     }
 
     public boolean hasAppendsInFlight() {
@@ -213,7 +184,7 @@ public final class ClientAppender {
 
     /** Fails the appends that were not sent, because the client is closing. Those in flight continue. */
     public void failUnsent(String why) {
-        failWaiting(why + " The request was not sent.", NotDoneException::new);
+        completer.failAllUnsent(waiting, why + " The request was not sent.", NotDoneException::new);
     }
 
     /** While held, no further append gets a sequence number. Afterwards, {@link #proceed} sends them. */
@@ -311,7 +282,7 @@ public final class ClientAppender {
 
     /** A service's command may be waiting for its turn, which the leader moves up only if it receives the renewal. */
     private boolean mayHoldUpRenewal() {
-        return mayHoldLock && pacer.hasTimedOut() && !window.isEmpty() && isForService(window.get(window.first()));
+        return pacer.hasTimedOut() && services.mayHoldUpLock();
     }
 
     private Packet.Append atMembersLevel(Packet.Append packet) {
@@ -338,10 +309,12 @@ public final class ClientAppender {
         Refusal refusal = refused.refusal();
         if (refusal.code() == Refusal.Code.INVALID) {
             pacer.stop();
-            failWaiting("Could not open a client session: " + refusal.detail(), NotDoneException::new);
+            completer.failAllUnsent(
+                    waiting, "Could not open a client session: " + refusal.detail(), NotDoneException::new);
         } else if (refusal.code() == Refusal.Code.DENIED) {
             pacer.stop();
-            failWaiting(refusal.detail() + " Changing data needs the role 'write'.", AccessDeniedException::new);
+            completer.failAllUnsent(
+                    waiting, refusal.detail() + " Changing data needs the role 'write'.", AccessDeniedException::new);
         } else {
             pacer.retryLater(refusal);
         }
@@ -352,40 +325,21 @@ public final class ClientAppender {
             return;
         }
         keepAlive.recordActivity();
-        long from = Math.max(run.firstSequence(), window.first());
-        long to = Math.min(run.firstSequence() + run.count(), window.first() + window.size());
-        boolean hasProgress = false;
-        for (long sequence = from; sequence < to; sequence++) {
-            if (window.get(sequence) instanceof ClientPayload append) {
-                window.remove(sequence);
-                completer.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
-                hasProgress = true;
-            }
-        }
+        boolean hasProgress = results.complete(run);
         if (hasProgress) {
             onAcknowledged(window.first());
         }
     }
 
-    public void received(Packet.CommandResults results) {
-        if (results.session() != session.id()) {
+    public void received(Packet.CommandResults run) {
+        if (run.session() != session.id()) {
             return;
         }
         keepAlive.recordActivity();
-        long nowNanos = loop.nanoTime();
-        boolean hasProgress = false;
-        long sequence = results.firstSequence();
-        for (byte[] outcome : results.outcomes()) {
-            ClientAppend append = window.get(sequence);
-            if (append != null) {
-                commands.received(outcome.length, nowNanos);
-                complete(sequence, append, outcome);
-                hasProgress = true;
-            }
-            sequence++;
-        }
+        boolean hasProgress = results.complete(run);
         if (hasProgress) {
-            onAcknowledged(Math.max(sequence, window.first()));
+            long end = run.firstSequence() + run.outcomes().size();
+            onAcknowledged(Math.max(end, window.first()));
         }
     }
 
@@ -393,51 +347,9 @@ public final class ClientAppender {
         if (!window.isEmpty()) {
             pacer.madeProgress(true);
         }
-        Packet.CommandResults results = chunks.add(chunk);
-        if (results != null) {
-            received(results);
-        }
-    }
-
-    /** Completes an append with its outcome, unless another member may have a better one. */
-    private void complete(long sequence, ClientAppend append, byte[] outcome) {
-        MachineHaltedException halt = CommandOutcome.haltIn(outcome);
-        if (halt != null && !halts.isHaltedEverywhere(append.machine(), halt)) {
-            haltReason = " " + halt.getMessage();
-            return;
-        }
-        if (!haltReason.isEmpty()) {
-            haltReason = "";
-        }
-        window.remove(sequence);
-        RaftException failure = halt != null ? halt : append.notDoneIn(outcome);
-        if (isForService(append)) {
-            measure(append, failure);
-        }
-        if (failure != null) {
-            completer.fail(append, failure);
-        } else if (outcome.length > 0 && append instanceof ClientCommand<?> command) {
-            halts.applied(command.machine());
-            completer.succeed(command, outcome);
-        } else {
-            completer.fail(append, append.outcomeLost());
-        }
-    }
-
-    private void measure(ClientAppend command, @Nullable RaftException failure) {
-        long nowNanos = loop.nanoTime();
-        if (failure != null) {
-            if (OverloadRule.LATE.equals(failure.getMessage())) {
-                shedder.rejectedByLeader(command);
-            }
-            return; // the command has not run, so it says nothing about the service's rate
-        }
-        pace.completed(nowNanos);
-        shedder.completed(1);
-        if (!mayHoldLock) {
-            quickestNanos = Math.min(
-                    quickestNanos, Objects.requireNonNull(command.times()).waitedNanos(nowNanos));
-            pace.allowLatency(quickestNanos);
+        Packet.CommandResults run = chunks.add(chunk);
+        if (run != null) {
+            received(run);
         }
     }
 
@@ -469,7 +381,7 @@ public final class ClientAppender {
 
     /** Returns why pending commands are stalled, for error messages; empty if unknown. Thread-safe. */
     public String whyHalted() {
-        return haltReason;
+        return results.whyHalted();
     }
 
     /**
@@ -477,7 +389,7 @@ public final class ClientAppender {
      * all members may have halted.
      */
     private void failOverAfterHalt(String why) {
-        haltReason = " " + why;
+        results.recordHalt(why);
         pacer.suspend(HALTED_BACKOFF_NANOS, () -> {
             if (window.isEmpty()) {
                 proceed(); // sends appends that were queued during the back-off
@@ -513,7 +425,7 @@ public final class ClientAppender {
                                     + " The request was sent and may still be committed, so a retry may duplicate it.")
                             : notDone.apply(why + " The request was not accepted."));
         }
-        failWaiting(why + " The request was not sent.", notDone);
+        completer.failAllUnsent(waiting, why + " The request was not sent.", notDone);
     }
 
     /**
@@ -547,44 +459,14 @@ public final class ClientAppender {
             return false;
         }
         ClientAppend next = waiting.peek();
-        if (next instanceof ClientCommand<?> command && !known.allows(command)) {
-            if (!isFetchingLevel) {
-                isFetchingLevel = true;
-                levelFetcher.accept(this::onLevel, this::onLevelFailure);
-            }
+        if (!versions.allows(next)) {
+            versions.fetch();
             return false;
         }
-        if (isForService(next)) {
-            boolean isAdmitted = pace.admits(window.size(), loop.nanoTime());
-            if (!isAdmitted && (mayHoldLock || shedder.isOverloaded())) {
-                return false;
-            }
+        if (!services.admits(next)) {
+            return false;
         }
         return window.size() < MAX_IN_FLIGHT && (next == null || next.machine() == 0 || commands.admits(window.size()));
-    }
-
-    private void onLevelFailure(RaftException failure) {
-        if (failure instanceof AccessDeniedException) {
-            failWaiting(String.valueOf(failure.getMessage()), AccessDeniedException::new);
-        }
-        onLevel(null);
-    }
-
-    /** Fails the queued commands that some member could not decode, and sends the others. */
-    private void onLevel(Packet.@Nullable StatusReply status) {
-        isFetchingLevel = false;
-        if (status != null) {
-            known.update(status);
-        }
-        for (Iterator<ClientAppend> queued = waiting.iterator(); queued.hasNext(); ) {
-            if (queued.next() instanceof ClientCommand<?> command && !known.allows(command)) {
-                queued.remove();
-                if (command.withdraw()) {
-                    completer.fail(command, new NotDoneException(known.whyNot(command)));
-                }
-            }
-        }
-        proceed();
     }
 
     private void rewind() {
@@ -633,19 +515,6 @@ public final class ClientAppender {
         if (settleTimer != null) {
             settleTimer.cancel();
             settleTimer = null;
-        }
-    }
-
-    private void failWaiting(String why, Function<String, RaftException> notDone) {
-        for (ClientAppend append = waiting.poll(); append != null; append = waiting.poll()) {
-            failUnsent(append, notDone.apply(why));
-        }
-    }
-
-    private void failUnsent(ClientAppend append, RaftException failure) {
-        boolean isWithdrawn = append.withdraw();
-        if (isWithdrawn) {
-            completer.fail(append, failure);
         }
     }
 }
