@@ -132,12 +132,16 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
 
     @Override
     public Map<String, StoreMetrics> storeMetrics() {
-        return components.machines == null ? Map.of() : components.machines.storeMetrics();
+        return components.machines == null
+                ? Map.of()
+                : components.machines.inspector().storeMetrics();
     }
 
     @Override
     public Map<String, Usage> usage() {
-        return components.machines == null ? Map.of() : components.machines.usage();
+        return components.machines == null
+                ? Map.of()
+                : components.machines.inspector().usage();
     }
 
     @Override

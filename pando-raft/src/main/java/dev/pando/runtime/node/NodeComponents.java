@@ -11,6 +11,7 @@ import dev.pando.runtime.catalog.ActivationCheck;
 import dev.pando.runtime.catalog.CatalogManager;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.catalog.LogUsage;
+import dev.pando.runtime.catalog.MachineProgress;
 import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
@@ -172,7 +173,7 @@ public final class NodeComponents {
         PeerWiring peerWiring = new PeerWiring(node, resources, this);
 
         registry = new MachineRegistry(config.options().machines());
-        usage = new LogUsage(store.snapshots(), this::machines);
+        usage = new LogUsage(store.snapshots(), this::machineProgress);
         seedGate = new SeedWriteGate(node, resources.identity(), store.recoveredLog());
         registrations = new MemberRegistrations(node, registry);
         monitor = new NodeMonitor(node, resources);
@@ -260,13 +261,22 @@ public final class NodeComponents {
         EffectSource effects = machines == null ? null : machines.evaluator();
         appends = new AppendRouter(
                 node, sessions, memberSession, validator, seedGate, peers, machines, effects, this::syncNanos);
-        timers = machines == null ? null : new TimerScheduler(node, machines, validator, appends::evaluationDueMs);
+        timers = machines == null
+                ? null
+                : new TimerScheduler(node, machines.inspector(), validator, appends::evaluationDueMs);
         restartCleanup = machines == null ? null : new RestartCleanup(node, sessions, memberSession, machines.reader());
         sessionCleanup = new SessionCleanup(node, sessions, machines);
         divergence = machines == null
                 ? null
                 : new DivergenceDetector(
-                        node, resources, peers, monitor, machines, alarm, otherVoters, this::hasCaughtUpOnce);
+                        node,
+                        resources,
+                        peers,
+                        monitor,
+                        machines.divergences(),
+                        alarm,
+                        otherVoters,
+                        this::hasCaughtUpOnce);
         readiness =
                 new ReadinessCheck(node, lifecycle, health, writer, peers, poller, otherVoters, machines, divergence);
         closingSnapshot = new ClosingSnapshot(
@@ -296,6 +306,10 @@ public final class NodeComponents {
 
     private @Nullable StateMachineRunner machines() {
         return machines;
+    }
+
+    private @Nullable MachineProgress machineProgress() {
+        return machines == null ? null : machines.inspector();
     }
 
     /** Returns whether a member's results since its restart are still unconfirmed. */

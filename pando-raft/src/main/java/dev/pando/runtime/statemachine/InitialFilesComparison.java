@@ -117,14 +117,15 @@ public final class InitialFilesComparison {
             return isBeingAdded(machine);
         }
         if (machine.origin().equals(Origin.UNDECLARED)) {
-            return runner.hasUsed(machine.id()); // a follower of 0.4 then asks for a snapshot that includes the store
+            // A follower of 0.4 then asks for a snapshot that includes the store.
+            return machines.used().contains(machine.id());
         }
         return machine.directory() != null && !isWithheld(machine);
     }
 
     /** Returns whether it is too early for a leader to report an origin, because its snapshots lack the files. */
     private boolean isWithheld(HostedMachine<?, ?> machine) {
-        return InitialFiles.isUndecided(machine, machines) && !runner.hasUsed(machine.id());
+        return InitialFiles.isUndecided(machine, machines) && !machines.used().contains(machine.id());
     }
 
     private boolean isBeingAdded(HostedMachine<?, ?> machine) {

@@ -3,27 +3,18 @@ package dev.pando.runtime.statemachine;
 import dev.pando.CompactedException;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftException;
-import dev.pando.StateMachine;
-import dev.pando.StoreMetrics;
-import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.host.fleet.metadata.Progress;
 import dev.pando.internal.Failures;
-import dev.pando.internal.argument.DirectoryFactory;
-import dev.pando.internal.evolution.MigrationProgress;
-import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
-import dev.pando.runtime.catalog.MachineProgress;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.divergence.DivergenceDetector;
-import dev.pando.runtime.divergence.ResultChecksums;
-import dev.pando.runtime.divergence.ResultRecorder;
 import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.metrics.NodeMonitor;
@@ -56,13 +47,9 @@ import dev.pando.runtime.statemachine.snapshot.SnapshotCopier;
 import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
 import dev.pando.runtime.statemachine.snapshot.SnapshotTurns;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -74,12 +61,7 @@ import org.slf4j.event.Level;
  * disk. This class and the state machines run on the state machine loop. The public methods hand work over to that
  * loop, and are called on the node's event loop unless they say otherwise.
  */
-public final class StateMachineRunner
-        implements CommandResultSource,
-                MachineProgress,
-                MachineHealth,
-                DivergenceDetector.Machines,
-                PressureCompaction.Machines {
+public final class StateMachineRunner implements CommandResultSource, MachineHealth, PressureCompaction.Machines {
     private final NodeContext node;
 
     private final SkipTargets skipTargets;
@@ -94,6 +76,7 @@ public final class StateMachineRunner
     private final ResultWaiters resultWaiters;
     private final ClientResultSender clients;
     private final MachineReader reader;
+    private final MachineInspector inspector;
     private final StuckMonitor stuck;
     private final SnapshotScheduler snapshots;
     private final BatchLimit batchLimit = new BatchLimit();
@@ -142,6 +125,7 @@ public final class StateMachineRunner
         this.halts = new HaltController(node, monitor, history);
         this.machines = new HostedMachines(resources, halts);
         this.indexWaiters = new AppliedIndexWaiters(machines);
+        this.inspector = new MachineInspector(node.config().options().machines(), machines, halts, indexWaiters);
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);
         this.clients = new ClientResultSender(machines, indexWaiters, node.entryLimit(), node.loop(), resultRoute);
         if (replayIndex > 0) {
@@ -343,68 +327,19 @@ public final class StateMachineRunner
         return isRestoring;
     }
 
-    @Override
+    /** Called by any thread. */
     public long appliedIndex() {
         return indexWaiters.highestApplied();
     }
 
     @Override
-    public @Nullable MigrationProgress migrationsOf(int machine) {
-        for (HostedMachine<?, ?> instance : machines.all()) {
-            if (instance.id() == machine && halts.of(machine) == null) {
-                return instance.migrationProgress();
-            }
-        }
-        return null;
-    }
-
-    @Override
-    public boolean isLoadingStore(int machine) {
-        if (machines.isLoaded() || halts.of(machine) != null) {
-            return false;
-        }
-        return node.config().options().machines().stream()
-                .filter(spec -> spec.type().id() == machine && spec.factory() instanceof DirectoryFactory)
-                .anyMatch(spec -> MachineKinds.isService(spec.type().kind()));
-    }
-
-    /** Returns the ids of the state machines that have a checksum of their migrations. Called by any thread. */
-    List<Integer> withMigrations() {
-        return machines.all().stream()
-                .filter(machine -> machine.migrationProgress() != null)
-                .map(HostedMachine::id)
-                .toList();
-    }
-
-    @Override
-    public boolean hasUsed(int machine) {
-        return machines.used().contains(machine);
-    }
-
-    @Override
     public @Nullable String haltMessage(boolean ignoringRawEntries) {
-        for (Halt halt : halts.all()) {
-            if (!ignoringRawEntries || halt.reason() != Halt.Reason.RAW_ENTRY) {
-                return halt.message();
-            }
-        }
-        return null;
+        return inspector.haltMessage(ignoringRawEntries);
     }
 
-    @Override
-    public @Nullable String haltOf(int machine) {
-        Halt halt = halts.of(machine);
-        return halt == null ? null : halt.message();
-    }
-
-    @Override
-    public int readyVersionOf(int machine) {
-        for (HostedMachine<?, ?> instance : machines.all()) {
-            if (instance.id() == machine && instance.machine() instanceof Evaluator<?> running) {
-                return running.readyVersion();
-            }
-        }
-        return 0;
+    /** Called by any thread. */
+    public MachineInspector inspector() {
+        return inspector;
     }
 
     public WaitingWorkCheck waitingWork() {
@@ -432,32 +367,6 @@ public final class StateMachineRunner
         return skipTargets;
     }
 
-    /** Returns the next deadline of each running state machine that has one, by id. Called by any thread. */
-    Map<Integer, Long> deadlines() {
-        Map<Integer, Long> deadlines = new TreeMap<>();
-        for (HostedMachine<?, ?> machine : machines.all()) {
-            long deadlineMs = machine.dueMs(Long.MAX_VALUE, () -> machines.activeVersionOf(machine.type()));
-            if (deadlineMs != StateMachine.NO_DEADLINE && halts.of(machine.id()) == null) {
-                deadlines.put(machine.id(), deadlineMs);
-            }
-        }
-        return deadlines;
-    }
-
-    /** Called by any thread. */
-    public Map<String, StoreMetrics> storeMetrics() {
-        return StoreMetricsReader.read(machines.all());
-    }
-
-    /** Called by any thread. */
-    public Map<String, Usage> usage() {
-        Map<String, Usage> byName = new TreeMap<>();
-        machines.all()
-                .forEach(machine -> machine.usage()
-                        .ifPresent(usage -> byName.put(machine.type().name(), usage)));
-        return Collections.unmodifiableMap(byName);
-    }
-
     /** Called by any thread. */
     public MachineReader reader() {
         return reader;
@@ -473,19 +382,8 @@ public final class StateMachineRunner
         return abandoned.prefersAnotherLeader();
     }
 
-    @Override
-    public void diverged(ResultChecksums instance, String finding) {
-        divergences.halt(instance, finding);
-    }
-
-    @Override
-    public Collection<ResultRecorder> recorders() {
-        return machines.recorders();
-    }
-
-    @Override
-    public void changedResults(ResultChecksums instance, String finding) {
-        divergences.replaceChanged(instance, finding);
+    public DivergenceDetector.Machines divergences() {
+        return divergences;
     }
 
     /** Replaces the state by the leader's, and then passes on the last discarded index, on the state machine loop. */
@@ -501,23 +399,6 @@ public final class StateMachineRunner
     /** Returns whether a command or a snapshot has reached any state machine. */
     public boolean hasState() {
         return !machines.used().isEmpty() || halts.isAnyStateWrong();
-    }
-
-    @Override
-    public Map<Integer, Long> divergences() {
-        return halts.divergences();
-    }
-
-    @Override
-    public List<ResultChecksums> checksums() {
-        List<ResultChecksums> checksums = new ArrayList<>();
-        for (HostedMachine<?, ?> machine : machines.all()) {
-            Halt halt = halts.of(machine.id());
-            if (halt == null || !halt.awaitsSnapshot()) {
-                checksums.add(machine.checksums());
-            }
-        }
-        return checksums;
     }
 
     /** Called by any thread. */

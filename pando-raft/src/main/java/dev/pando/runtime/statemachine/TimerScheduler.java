@@ -22,7 +22,7 @@ public final class TimerScheduler {
     private static final long MAX_CHECKPOINT_INTERVAL_MS = 60_000;
 
     private final NodeContext node;
-    private final StateMachineRunner runner;
+    private final MachineInspector machines;
     private final CommandValidator validator;
 
     /** The next deadline of a transactional service, which needs the time to advance, but no timer entry. */
@@ -34,10 +34,10 @@ public final class TimerScheduler {
     private long timerTerm;
 
     public TimerScheduler(
-            NodeContext node, StateMachineRunner runner, CommandValidator validator, LongSupplier evaluationDueMs) {
+            NodeContext node, MachineInspector machines, CommandValidator validator, LongSupplier evaluationDueMs) {
         this.evaluationDueMs = evaluationDueMs;
         this.node = node;
-        this.runner = runner;
+        this.machines = machines;
         this.validator = validator;
     }
 
@@ -46,11 +46,11 @@ public final class TimerScheduler {
             return;
         }
         recordMigrations();
-        boolean isTimerPending = timerTerm == node.term() && runner.appliedIndex() < timerIndex;
+        boolean isTimerPending = timerTerm == node.term() && machines.appliedIndex() < timerIndex;
         long nowMs = node.core().replicatedTimeMs();
         long evaluationMs = evaluationDueMs.getAsLong();
         long earliestMs = evaluationMs > nowMs ? evaluationMs : StateMachine.NO_DEADLINE;
-        for (Map.Entry<Integer, Long> deadline : runner.deadlines().entrySet()) {
+        for (Map.Entry<Integer, Long> deadline : machines.deadlines().entrySet()) {
             if (deadline.getValue() > nowMs) {
                 earliestMs = Math.min(earliestMs, deadline.getValue());
             } else if (!isTimerPending) {
@@ -65,7 +65,7 @@ public final class TimerScheduler {
 
     /** Returns the replicated time until {@link #tick} next has an entry to append; {@code Long.MAX_VALUE} for never. */
     public long msUntilDue() {
-        long deadlineMs = runner.deadlines().values().stream().reduce(evaluationDueMs.getAsLong(), Math::min);
+        long deadlineMs = machines.deadlines().values().stream().reduce(evaluationDueMs.getAsLong(), Math::min);
         if (!node.isLeader() || deadlineMs == StateMachine.NO_DEADLINE) {
             return Long.MAX_VALUE;
         }
@@ -82,7 +82,7 @@ public final class TimerScheduler {
 
     /** Records new migrations without waiting for the next command. */
     private void recordMigrations() {
-        for (int machine : runner.withMigrations()) {
+        for (int machine : machines.withMigrations()) {
             if (validator.checkMachine(machine, null, node.self()) == null) {
                 validator.recordMigrations(machine);
             }

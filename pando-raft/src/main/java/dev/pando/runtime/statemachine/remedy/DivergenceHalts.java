@@ -4,13 +4,19 @@ import dev.pando.RegisteredMachine;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.divergence.ResultChecksums;
+import dev.pando.runtime.divergence.ResultRecorder;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.halt.HaltController;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * as wrong. A halted member takes no snapshot. Any later snapshot is therefore a copy from another member. Runs on the
  * state machine loop.
  */
-public final class DivergenceHalts {
+public final class DivergenceHalts implements DivergenceDetector.Machines {
     /** Ends the message of a requested replacement. Replacing the member would destroy the last usable state. */
     private static final String WITHOUT_SOURCE =
             " If all other full voters are lost or outvoted, restart this member instead, which cancels the request.";
@@ -61,12 +67,35 @@ public final class DivergenceHalts {
         this.restartFeed = restartFeed;
     }
 
+    @Override
+    public Collection<ResultRecorder> recorders() {
+        return machines.recorders();
+    }
+
+    @Override
+    public Map<Integer, Long> divergences() {
+        return halts.divergences();
+    }
+
+    @Override
+    public List<ResultChecksums> checksums() {
+        List<ResultChecksums> checksums = new ArrayList<>();
+        for (HostedMachine<?, ?> machine : machines.all()) {
+            Halt halt = halts.of(machine.id());
+            if (halt == null || !halt.awaitsSnapshot()) {
+                checksums.add(machine.checksums());
+            }
+        }
+        return checksums;
+    }
+
     /**
      * Stops serving at once, and reports the halt when its record is on disk.
      *
      * @param checksums the result checksums of the instance that has diverged
      */
-    public void halt(ResultChecksums checksums, String finding) {
+    @Override
+    public void diverged(ResultChecksums checksums, String finding) {
         int id = MachineIds.of(checksums.machine());
         HostedMachine<?, ?> machine = machines.get(id);
         Halt earlier = halts.of(id);
@@ -92,7 +121,8 @@ public final class DivergenceHalts {
      * Halts an instance that has applied old commands with other results than another member has recorded. The member
      * replaces the state by itself, and stores no halt, because the previous release would compute the right state.
      */
-    public void replaceChanged(ResultChecksums checksums, String finding) {
+    @Override
+    public void changedResults(ResultChecksums checksums, String finding) {
         int id = MachineIds.of(checksums.machine());
         HostedMachine<?, ?> machine = machines.get(id);
         AppliedState state = machines.state();
