@@ -62,7 +62,7 @@ public record AccessStatus(
 
     /** How a server decides. */
     public enum Mode {
-        /** The server has no policy, or is older than 0.4. Every authenticated caller has all rights. */
+        /** The server has no policy. Every authenticated caller has all rights. */
         OFF,
         /** The server logs the requests that its access file does not grant, and allows them. */
         AUDIT,

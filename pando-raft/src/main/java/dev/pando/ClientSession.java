@@ -38,8 +38,7 @@ public interface ClientSession {
 
     /**
      * Ends the session, which frees its place among the cluster's 4,096 client sessions. Later requests in it fail, and
-     * so may those in flight. Ending a session that no longer exists succeeds. In a cluster at protocol level 1, this
-     * does nothing and the session is left to expire.
+     * so may those in flight. Ending a session that no longer exists succeeds.
      *
      * @return a future that fails with {@link OutcomeUnknownException} if no leader responds in time; retrying is safe
      */
@@ -74,8 +73,8 @@ public interface ClientSession {
      * machine has halted on this member. Reads use no sequence number and are served by the member as usual.
      *
      * <p>A command that is too large uses no sequence number. One that the codec cannot decode fails with
-     * {@link NotDoneException}: it uses its number from protocol level 2 on, where the log records the rejection, and
-     * none at level 1. In each case the handle numbers its next command accordingly.
+     * {@link NotDoneException}, and uses its number, because the log records the rejection. In each case the handle
+     * numbers its next command accordingly.
      *
      * @throws IllegalArgumentException if the state machine was not registered
      */

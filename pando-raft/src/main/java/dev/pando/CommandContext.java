@@ -38,8 +38,8 @@ public interface CommandContext {
      * Returns a random generator for this command. Anyone who knows the log can predict its output, so do not use it
      * for secrets.
      *
-     * <p>From protocol level 4 on, each command, deadline, state machine and cluster has an independent sequence, which
-     * is the same on every JDK. Below that level the sequences overlap, so they are unfit for ids.
+     * <p>Each command, deadline, state machine and cluster has an independent sequence, which is the same on every JDK.
+     * Only the sequences of entries below protocol level 4 overlap.
      */
     RandomGenerator random();
 

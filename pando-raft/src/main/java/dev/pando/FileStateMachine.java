@@ -54,7 +54,7 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
     default void snapshot(OutputStream out) throws IOException {
         throw new UnsupportedOperationException(
                 "The checkpoints of " + getClass().getName()
-                        + " need protocol level 3. Upgrade all members and unset maxProtocolLevel, or implement snapshot().");
+                        + " need protocol level 3. The cluster reaches it once an upgraded member leads.");
     }
 
     /** Called only for a snapshot that was written as a stream, such as by an earlier version. By default, it fails. */

@@ -3,8 +3,7 @@ package dev.pando;
 /**
  * The handler of a transactional service threw an undeclared exception, or exceeded a limit. Nothing has changed, and a
  * request key is left unused. Unlike its superclass, this exception reports a fault of the service, and not a decision
- * about the command. If the client or the member that serves it has version 0.6 or earlier, the caller receives the
- * superclass.
+ * about the command.
  *
  * @apiNote Application API.
  * @since 0.7

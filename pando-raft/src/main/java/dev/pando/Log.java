@@ -42,8 +42,7 @@ public interface Log {
     long syncs();
 
     /**
-     * Returns the maximum payload size in bytes: this member's {@link RaftOptions#maxEntryBytes}, or the lower limit of
-     * a member that runs a release before 0.5.
+     * Returns the maximum payload size in bytes: this member's {@link RaftOptions#maxEntryBytes}.
      */
     int maxEntryBytes();
 

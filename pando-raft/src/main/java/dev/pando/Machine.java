@@ -69,8 +69,7 @@ public interface Machine<C, R> extends Queries<C, R> {
 
     /**
      * Returns a handle for the queries of a {@link Queryable} state machine. Its reads fail with
-     * {@link NotDoneException} if the state machine is not queryable, or if a client is connected to a member at
-     * protocol level 1.
+     * {@link NotDoneException} if the state machine is not queryable.
      */
     default <Q, A> Queries<Q, A> queries(QueryType<Q, A> type) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement queries().");

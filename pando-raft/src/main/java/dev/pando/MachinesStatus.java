@@ -45,7 +45,6 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      *     {@code replace-state} for {@link Member#replaceState}; {@code await-snapshot} while the member rebuilds a
      *     corrupt or replaced state, or waits for disk space to do so; or {@code await-snapshot-or-skip} if the
      *     member had applied a skipped command.
-     *     A member of a version before 0.4 has {@code skip} for every halt
      * @since 0.2
      */
     public record MachineStatus(
@@ -67,9 +66,8 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      *
      * @param supported the version that the member's code declares
      * @param active the version that the cluster has committed
-     * @param awaited the members that keep the supported version from becoming active: they run older code, are
-     *     unreachable, or are held below protocol level 4. If the supported version is active, the members that hold
-     *     back the highest version of any member
+     * @param awaited the members that keep the supported version from becoming active: they run older code or are
+     *     unreachable. If the supported version is active, the members that hold back the highest version of any member
      * @since 0.4
      */
     public record Versions(int supported, int active, List<MemberId> awaited) {

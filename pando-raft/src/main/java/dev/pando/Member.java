@@ -76,7 +76,7 @@ public interface Member extends AutoCloseable {
      * {@link StateMachine#nextDeadlineMs} past the deadline that failed. Deploy a fix meanwhile, or the state machine
      * halts again. Neither the fix nor a second call changes the delay.
      *
-     * <p>The call needs protocol level 4, and has the conditions and exceptions of {@link #skip}.
+     * <p>The call has the conditions and exceptions of {@link #skip}.
      *
      * @param index the index of the halt, from {@link Status#machines}
      * @param delay the replicated time from now: 1 ms to 365 days
@@ -143,8 +143,8 @@ public interface Member extends AutoCloseable {
      * leadership to another voter.
      *
      * @param member the member whose state is wrong
-     * @throws NotDoneException if that member is unknown, unreachable, a witness or of a release before 0.5, or no
-     *     other healthy voter leads in time; no state has changed, but leadership may have moved
+     * @throws NotDoneException if that member is unknown, unreachable or a witness, or no other healthy voter leads in
+     *     time; no state has changed, but leadership may have moved
      * @throws OutcomeUnknownException if the copy is not confirmed in time, the thread is interrupted (its interrupt
      *     status stays set), or this member is closed. A copy that has begun continues, and retrying is safe
      * @since 0.5
@@ -219,8 +219,7 @@ public interface Member extends AutoCloseable {
      * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
      * if the state machine is already retired.
      *
-     * @throws NotDoneException if the cluster has no such state machine or is below protocol level 2; nothing has
-     *     changed
+     * @throws NotDoneException if the cluster has no such state machine; nothing has changed
      * @throws NoLeaderException if no leader is reached in time; nothing has changed
      * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
      *     (its interrupt status stays set), or this member is closed; retry the call
@@ -345,9 +344,7 @@ public interface Member extends AutoCloseable {
      * Nothing is cached, so each call costs a round trip. Like {@link #isLeader}, the response may come from a leader
      * that has just been replaced.
      *
-     * <p>A follower of release 0.4 passes on its leader's attributes.
-     *
-     * @return an immutable map, which is empty if the leader has set no attribute yet or runs a release before 0.5
+     * @return an immutable map, which is empty if the leader has set no attribute yet
      * @throws NoLeaderException if no leader responds within {@link RaftOptions#appendTimeout}
      * @throws ClosedException if this member has stopped
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)

@@ -1,6 +1,5 @@
 package dev.pando;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
@@ -154,10 +153,6 @@ final class OptionValues implements Cloneable {
                 !readReplica,
                 "A witness() (--witness) votes, and a readReplica() (--replica) does not. Use only one of them.");
         require(priority == 0, "A witness() (--witness) never stays the leader. Remove priority() (--priority).");
-        require(
-                maxProtocolLevel == 0 || maxProtocolLevel >= FeatureLevel.WITNESSES,
-                "A witness() (--witness) needs protocol level " + FeatureLevel.WITNESSES
-                        + ". Raise or unset maxProtocolLevel (--max-protocol-level).");
     }
 
     private static String onlyForTcp(String option) {

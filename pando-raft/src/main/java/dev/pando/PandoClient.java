@@ -212,7 +212,7 @@ public interface PandoClient extends AutoCloseable {
      * <ul>
      *   <li>Timeouts are 30 s. Up to 1,024 commands and payloads, or 16 MiB, may be pending.
      *   <li>If a command's state machine has halted on the member, the client tries each other member once before it
-     *       throws {@link MachineHaltedException}. With members at protocol level 1, it tries until the timeout.
+     *       throws {@link MachineHaltedException}.
      *   <li>{@link Consistency#LOCAL} reads may return older state after a failover to another member.
      *   <li>A command whose result exceeds {@link RaftOptions#maxEntryBytes} plus 4 MiB fails with
      *       {@link OutcomeUnknownException}.
@@ -229,8 +229,6 @@ public interface PandoClient extends AutoCloseable {
      *       with {@link EntryTooLargeException}, and a larger result with {@link NotDoneException}.
      *   <li>If the state machine has halted, the client tries each other member once before it throws
      *       {@link MachineHaltedException}.
-     *   <li>A member at protocol level 1 reports null, exceptions and results above 4 MiB as {@link NotDoneException},
-     *       and a halt with index 0.
      * </ul>
      *
      * @param type the type that the members registered with {@link RaftOptions#machine}
@@ -242,7 +240,7 @@ public interface PandoClient extends AutoCloseable {
      * from the leader, the stream fails over to another one, with no timeout.
      *
      * @param fromIndex the first index to deliver. 0 means the beginning, like 1, and never skips compacted entries: the
-     *     listener ends with {@link CompactedException}, or {@link ClosedException} if the member is at protocol level 1
+     *     listener ends with {@link CompactedException}
      * @param follow whether to wait for more entries at the end of the log. If false, at the end of the log
      *     {@link Listener#iterator} ends, {@link Listener#poll} returns empty and {@link Listener#next} throws
      *     {@link ClosedException}
@@ -254,7 +252,6 @@ public interface PandoClient extends AutoCloseable {
      * The snapshot is downloaded as its events are read. If its member is lost meanwhile, its iterator throws
      * {@link NotDoneException}; start a new replay then. The caller must close the result.
      *
-     * @throws NotDoneException if the member is at protocol level 1
      * @throws NoLeaderException if no member responds within 30 s
      * @throws ClosedException if the client is closed
      */
@@ -273,7 +270,7 @@ public interface PandoClient extends AutoCloseable {
      * @throws NoLeaderException if the commit index cannot be obtained within 10 s, or no member responds for 30 s
      * @throws NotDoneException if the member was lost, and the next one lacks the same snapshot or the remaining
      *     entries. Retry with an empty destination
-     * @throws ClosedException if the client is closed, or the member is at protocol level 1 and has compacted its log
+     * @throws ClosedException if the client is closed
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     Backup backup(OutputStream out) throws IOException;
@@ -471,8 +468,7 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
-     * Like {@link Member#replaceState}, with a timeout of 30 s. The member that this client is connected to must have
-     * release 0.5 or later.
+     * Like {@link Member#replaceState}, with a timeout of 30 s.
      *
      * @since 0.5
      */
@@ -508,7 +504,7 @@ public interface PandoClient extends AutoCloseable {
     }
 
     /**
-     * Like {@link Member#giveUpOldCluster}. The connected member needs release 0.5 or later.
+     * Like {@link Member#giveUpOldCluster}.
      *
      * @since 0.5
      */
@@ -530,8 +526,7 @@ public interface PandoClient extends AutoCloseable {
      * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
      * if the state machine is already retired.
      *
-     * @throws NotDoneException if the cluster has no such state machine or is below protocol level 2; nothing has
-     *     changed
+     * @throws NotDoneException if the cluster has no such state machine; nothing has changed
      * @throws NoLeaderException if no leader is reached in time; nothing has changed
      * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
      *     (its interrupt status stays set), or this client is closed; retry the call
@@ -549,7 +544,7 @@ public interface PandoClient extends AutoCloseable {
      * Makes one member run {@link Member#compactAsync()}, and waits for the result. Each member compacts its own log.
      *
      * @param member from {@link #members}
-     * @throws NotDoneException if the member rejects the request or is at protocol level 1
+     * @throws NotDoneException if the member rejects the request
      * @throws NoLeaderException if the member is unreachable; the request was not sent
      * @throws OutcomeUnknownException if the request was sent but is not confirmed within 10 minutes, the connection is
      *     lost, the thread is interrupted (its interrupt status stays set), or this client is closed; retry the call

@@ -64,7 +64,6 @@ public interface Queries<Q, A> {
      *
      * @param timeout how long to wait. The first run of the query gets at least one second, so zero means "once"
      * @return the result, or empty if there was none within the timeout
-     * @throws NotDoneException if a client is connected to a member at protocol level 1
      */
     default Optional<A> await(Q query, Duration timeout) {
         return Reads.await(awaitAsync(query, timeout), Long.MAX_VALUE);

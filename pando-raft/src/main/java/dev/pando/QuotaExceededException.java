@@ -4,7 +4,7 @@ import dev.pando.internal.format.RejectionMarks;
 
 /**
  * A command was rejected because it would grow a state machine's state beyond its quota. Nothing has changed. Delete
- * data or raise the quota, then retry. Clients of version 0.2 and earlier receive the superclass.
+ * data or raise the quota, then retry.
  *
  * @apiNote Application API.
  * @since 0.3

@@ -303,8 +303,7 @@ public final class RaftOptions {
     /**
      * Makes the member join as a witness: a voter that stores the log and the other members' snapshots, but runs no
      * state machines and serves no application. Two full members and a witness tolerate the loss of any one of them.
-     * Set it at every start. The join raises the cluster to protocol level 4. A witness cannot bootstrap a cluster, run
-     * on a host, be a read replica or have a priority.
+     * Set it at every start. A witness cannot bootstrap a cluster, run on a host, be a read replica or have a priority.
      *
      * @since 0.4
      */
@@ -590,17 +589,20 @@ public final class RaftOptions {
     }
 
     /**
-     * Caps the cluster's protocol level so that members can still be downgraded: at least 1, no cap by default. The
-     * level rises irreversibly once all members support it, beyond 2 only if a command or state machine needs it;
-     * a capped member
-     * reports no support above {@code level}. One capped member holds back the whole cluster for as long as it is a
-     * member. Set the option when upgrading that member, before the last member is upgraded, and resume the member
-     * without it to lift the cap. A new cluster starts at level 2, at 4 if it has a state machine other than a recipe,
-     * or at 5 if it has a service, so cap its first member if an older version of Pando must join.
-     * {@link Status#protocolLevel} reports the current level.
+     * Caps the cluster's protocol level, so that members can still return to the previous release: at least 6, no cap
+     * by default. The level rises irreversibly, beyond 6 only if a command or state machine needs that and all members
+     * support it. One capped member holds back the whole cluster for as long as it is a member. Set the option when
+     * upgrading that member, before the last member is upgraded, and resume the member without it to lift the cap.
+     *
+     * <p>A new cluster with a transactional service starts at level 7, so cap its first member if a member of Pando 0.7
+     * must join. {@link Status#protocolLevel} reports the current level.
      */
     public RaftOptions maxProtocolLevel(int level) {
-        require(level >= ProtocolLevel.LOWEST, "The maximum protocol level must be at least 1, but was " + level + ".");
+        require(
+                level >= ProtocolLevel.BASELINE,
+                "The maximum protocol level must be at least " + ProtocolLevel.BASELINE
+                        + ", the level of Pando 0.7, but was " + level
+                        + ". Raise or unset maxProtocolLevel (--max-protocol-level).");
         return with(b -> b.maxProtocolLevel = level);
     }
 
@@ -649,7 +651,7 @@ public final class RaftOptions {
     /**
      * Like {@link #machine}, for a state machine that keeps its state in files, usually a {@link FileStateMachine}.
      * Before each call of the factory, Pando closes the previous instance and resets the directory to the last
-     * checkpoint. The cluster rises to protocol level 3 once all members support it.
+     * checkpoint.
      *
      * @param factory opens a new instance on the files in its context's directory, which may be empty
      */
@@ -662,7 +664,7 @@ public final class RaftOptions {
      * Opens a log that holds both raw entries and state machine commands, which protocol level 1 allowed by mistake.
      * The other options decide what the log is from then on. Without state machines it is raw, and the commands are
      * ordinary entries. With state machines, these ignore the raw entries, which compaction later deletes. Set it on
-     * every member until the cluster has reached protocol level 2. Default: such a log is rejected.
+     * every member until the cluster has left protocol level 1. Default: such a log is rejected.
      */
     public RaftOptions acceptMixedLog() {
         return with(b -> b.acceptMixedLog = true);

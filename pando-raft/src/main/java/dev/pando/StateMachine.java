@@ -161,8 +161,8 @@ public interface StateMachine<C, R> {
      * Returns a checksum of the {@linkplain #nextMigration migrations} that have run, or always empty (the default). It
      * must change only when a migration runs, and must survive a snapshot.
      *
-     * <p>From protocol level 5 on, the leader records the checksum in the log before the first command of each version.
-     * A member with another checksum halts there, so an edited migration cannot change what those commands did.
+     * <p>The leader records the checksum in the log before the first command of each version. A member with another
+     * checksum halts there, so an edited migration cannot change what those commands did.
      *
      * @since 0.6
      */
@@ -174,8 +174,7 @@ public interface StateMachine<C, R> {
      * Handles the deadlines up to {@code context.timeMs()}. It is called once replicated time has reached
      * {@link #nextDeadlineMs}, at the same point of the log on every member: before this state machine's next command,
      * or without one if the cluster is idle. It is called at most once per log entry. If a deadline stays due, the next
-     * command is still applied, and the leader appends further timer entries. Below protocol level 2, only a command
-     * causes a call.
+     * command is still applied, and the leader appends further timer entries.
      *
      * <p>This method must be deterministic, like {@link #apply}. Any exception halts this state machine.
      */

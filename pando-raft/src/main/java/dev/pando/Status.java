@@ -1,9 +1,7 @@
 package dev.pando;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.format.MemberState;
 import dev.pando.internal.format.Roles;
@@ -274,8 +272,7 @@ public record Status(
         int wanted = MachineKinds.wantedLevel(
                 machines.stream().flatMap(all -> all.details().stream()).map(MachinesStatus.MachineStatus::kind));
         int supported = members.stream().mapToInt(MemberStatus::protocolLevel).reduce(protocolLevel, Math::max);
-        int limit = supported >= FeatureLevel.MACHINE_VERSIONS ? wanted : ProtocolLevel.AUTOMATIC;
-        return Math.max(protocolLevel, Math.min(supported, limit));
+        return Math.max(protocolLevel, Math.min(supported, wanted));
     }
 
     /**

@@ -209,8 +209,6 @@ final class AccessMatrixTest {
     }
 
     private void addHostPackets() {
-        rows.put(new HostPacket.Locate(GROUP), MONITOR);
-        rows.put(new HostPacket.ListReplicas(""), ANY_ROLE);
         rows.put(new HostPacket.FleetMessage(ByteBuffer.allocate(8_192)), ANY_ROLE);
         rows.put(new HostPacket.Upload(-1, 1, ByteBuffer.allocate(1)), FLEET_ADMIN);
         rows.put(new HostPacket.Located(NO_CLUSTER, false, List.of()), NO_CLIENT);

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -76,9 +75,9 @@ final class ApplicationUpgradeTest {
         return applicationAt(version).dataDir(dir.resolve(name)).electionTimeout(RealClock.ELECTION_TIMEOUT);
     }
 
-    /** Applies one command below protocol level 4 and one at version 1, and makes a backup. Returns the state. */
+    /** Applies one command at version 0 and one at version 1, and makes a backup. Returns the state. */
     private String writeHistory() throws IOException {
-        try (Member member = options("data", 0).maxProtocolLevel(3).start(LISTEN)) {
+        try (Member member = options("data", 0).start(LISTEN)) {
             assertThat(member.machine(TYPE).submit("")).startsWith("v0");
         }
         try (Member member = options("data", 1).resume(LISTEN);
@@ -158,25 +157,23 @@ final class ApplicationUpgradeTest {
         assertThat(checkAndContinue(options("data", 1).resume(LISTEN), state)).startsWith("v1");
     }
 
-    private Host host(String name, int level, int version) {
+    private Host host(String name, int version) {
         return Raft.options()
                 .dataDir(dir.resolve(name))
                 .electionTimeout(RealClock.ELECTION_TIMEOUT)
-                .maxProtocolLevel(level)
-                .host(LISTEN, group -> applicationAt(version).maxProtocolLevel(level));
+                .host(LISTEN, group -> applicationAt(version));
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, v0", "4, v1"})
-    void groupOnMixedHostsStartsAtWhatAllSupport(int level, String version) {
-        try (Host newer = host("a", /* level= */ 4, /* version= */ 2);
-                Host older = host("b", level, /* version= */ 1);
+    @Test
+    void groupOnMixedHostsStartsAtWhatAllSupport() {
+        try (Host newer = host("a", /* version= */ 2);
+                Host older = host("b", /* version= */ 1);
                 PandoClient client =
                         PandoClient.connect(List.of(newer.address(), older.address()), RealClock.TIMEOUT)) {
             for (String group : List.of("first", "second")) {
                 client.groups().create(group, 2);
 
-                assertThat(client.group(group).machine(TYPE).submit("")).startsWith(version);
+                assertThat(client.group(group).machine(TYPE).submit("")).startsWith("v1");
             }
         }
     }

@@ -109,20 +109,6 @@ final class DatabaseImportTest {
     }
 
     @Test
-    void initialStateIsRejectedAtALevelWithoutCheckpoints() {
-        RaftOptions filling = SumFile.options(dir, context -> new SumFile(context) {
-            @Override
-            public Optional<Boolean> hasInitialState() {
-                return Optional.of(true);
-            }
-        });
-
-        assertThatThrownBy(() -> filling.maxProtocolLevel(2).start(LISTEN).close())
-                .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining("importDatabases");
-    }
-
-    @Test
     void backupIsNotReplayedOntoInitialState() throws IOException {
         Path backup = dir.resolve("backup");
         try (Member first =

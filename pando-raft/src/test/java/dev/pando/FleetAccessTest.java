@@ -207,13 +207,14 @@ final class FleetAccessTest {
     }
 
     @Test
-    void anOlderClientReceivesAKnownExceptionAndCannotPassAsAHost() {
-        Hello older = new Hello(/* minLevel= */ 1, /* maxLevel= */ 3, HostRequests.FROM_HOST, null, null, 0, 0, 0);
+    void aClientCannotPassAsAHost() {
+        Hello marked = Hello.client(HostRequests.FROM_HOST);
         Transport admin = servers.channels("a", Multiplexer.ADMIN);
+        HostPacket request = new HostPacket.FleetMessage(new Request.Find("b-1").encode());
 
-        Object response = GuardedServers.exchange(admin, firstHost, older, any -> true, new HostPacket.Locate("b-1"));
+        Object response = GuardedServers.exchange(admin, firstHost, marked, any -> true, request);
 
-        assertThat(((HostPacket.Operated) response).exception()).isEqualTo(NotDoneException.class.getName());
+        assertThat(((HostPacket.Operated) response).exception()).isEqualTo(AccessDeniedException.class.getName());
     }
 
     @Test
@@ -227,30 +228,6 @@ final class FleetAccessTest {
         assertThat(teamA.groups().list().toString()).contains("halted").doesNotContain("secret");
     }
 
-    @Test
-    void anOlderClientGetsNoFilteredListing() {
-        String standalone = servers.host(POLICY).address();
-        Request.Read directory = new Request.Read("", 100);
-
-        assertThat(callAsOlder("a", firstHost, directory)).asString().contains("'monitor' on */");
-        assertThat(callAsOlder("a", standalone, new Request.Describe()))
-                .asString()
-                .contains("'monitor' on */");
-        assertThat(sendAsOlder("a", firstHost, new HostPacket.ListReplicas("")))
-                .asString()
-                .contains("'monitor' on */");
-        assertThat(callAsOlder("a", firstHost, new Request.Describe())).isInstanceOf(HostPacket.FleetMessage.class);
-        assertThat(callAsOlder("ops", firstHost, directory)).isInstanceOf(HostPacket.FleetMessage.class);
-    }
-
-    private Object callAsOlder(String caller, String host, Request<?> request) {
-        return sendAsOlder(caller, host, new HostPacket.FleetMessage(request.encode()));
-    }
-
-    private Object sendAsOlder(String caller, String host, HostPacket request) {
-        Hello older = new Hello(/* minLevel= */ 1, /* maxLevel= */ 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
-        return GuardedServers.exchange(servers.channels(caller, Multiplexer.ADMIN), host, older, any -> true, request);
-    }
 
     @Test
     void aDeniedRetryOfAnOperationHasAnUnknownOutcome() {

@@ -197,9 +197,9 @@ final class LeaveOnCloseTest {
             }
             Map<Path, Integer> before = files(dir.resolve("2"));
 
+            RaftOptions mismatched = guest.machine(WordCount.TYPE, WordCount::new); // the cluster's log is raw
             for (int attempt = 0; attempt < 2; attempt++) {
-                assertThatThrownBy(() -> guest.maxProtocolLevel(1).join(":0", via(seed)))
-                        .isInstanceOf(JoinException.class);
+                assertThatThrownBy(() -> mismatched.join(":0", via(seed))).isInstanceOf(JoinException.class);
                 assertThat(files(dir.resolve("2/before-rejoin"))).isEqualTo(before);
             }
             guest.join(":0", via(seed)).close();

@@ -3,6 +3,7 @@ package dev.pando;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
@@ -65,7 +66,9 @@ final class PitfallsTest {
                 member.self().id(),
                 options.maxEntryBytes(),
                 options.electionTimeoutMs(),
-                1);
+                1,
+                "",
+                Descent.NONE);
         try (TcpTransport transport = new TcpTransport(TcpOptions.defaults())) {
             transport.connect(member.self().address(), hello, new ConnectionHandler() {
                 @Override

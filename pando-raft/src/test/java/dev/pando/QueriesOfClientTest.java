@@ -303,24 +303,4 @@ final class QueriesOfClientTest {
                         MachineHaltedException.class,
                         halted -> assertThat(halted.index()).isEqualTo(expected.index()));
     }
-
-    @Test
-    void aMemberAtLevelOneServesQueries() {
-        try (Member old = options.maxProtocolLevel(1).start("127.0.0.1:0");
-                PandoClient ofOld = connect(old)) {
-            Machine<String, String> notes = ofOld.machine(TYPE);
-            String rejected = "The member rejected the read of state machine notes: ";
-            assertFails(
-                    notes,
-                    "closed",
-                    NotDoneException.class,
-                    rejected + "The query threw dev.pando.ClosedException: another resource.");
-            assertFails(
-                    notes,
-                    "null",
-                    NotDoneException.class,
-                    rejected + "The state machine returned a null result, which needs protocol level 2.");
-            assertThat(notes.read("x".repeat(100_000))).isEqualTo("x".repeat(100_000));
-        }
-    }
 }

@@ -135,15 +135,4 @@ final class RetentionOnDiskTest {
             assertThat(member.log().append(new byte[1]).index()).isGreaterThan(last);
         }
     }
-
-    @Test
-    void aMemberAtLevelOneIsNotAsked() {
-        try (Member member =
-                        TestOptions.realClock().ephemeral().maxProtocolLevel(1).start(LISTEN);
-                PandoClient client = PandoClient.connect(member.self().address())) {
-            assertThatThrownBy(() -> client.compact(member.self(), 1))
-                    .isInstanceOf(NotDoneException.class)
-                    .hasMessageContaining("is at protocol level 1, which cannot compact on request");
-        }
-    }
 }

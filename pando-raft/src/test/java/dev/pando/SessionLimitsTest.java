@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits on client sessions and command results, with real members and sockets. */
 @Tag("real-clock")
@@ -78,18 +76,6 @@ final class SessionLimitsTest {
     }
 
     @Test
-    void atLevelOneEndingASessionWritesNothing() {
-        try (Member member = options().maxProtocolLevel(1).start(":0")) {
-            ClientSession session = member.openClientSession(HOUR).join();
-            long index = session.append(1, PAYLOAD).join().get(0).index();
-
-            session.end().join();
-
-            assertThat(session.append(2, PAYLOAD).join().get(0).index()).isEqualTo(index + 1);
-        }
-    }
-
-    @Test
     void shortLivedSessionsDoNotEvictAQuietOne() {
         try (Member member = options().start(":0")) {
             ClientSession quiet = member.openClientSession(HOUR).join();
@@ -134,9 +120,8 @@ final class SessionLimitsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, 2", "2, 3"})
-    void anUndecodableCommandUsesItsNumberOnlyAtLevelTwo(int level, long nextNumber) {
+    @Test
+    void anUndecodableCommandUsesItsNumber() {
         Codec<Long> picky = new Codec<>() {
             @Override
             public byte[] encode(Long size) {
@@ -149,8 +134,7 @@ final class SessionLimitsTest {
             }
         };
         MachineType<Long, byte[]> type = new MachineType<>("zeros", picky, Codec.bytes());
-        RaftOptions options = options().maxProtocolLevel(level);
-        try (Member member = options.machine(type, Zeros::new).start(":0")) {
+        try (Member member = options().machine(type, Zeros::new).start(":0")) {
             ClientSession session = member.openClientSession(HOUR).join();
             Machine<Long, byte[]> numbered = session.machine(type, 1);
 
@@ -158,7 +142,7 @@ final class SessionLimitsTest {
                     .isInstanceOf(NotDoneException.class)
                     .hasMessageContaining("cannot decode the command");
             assertThat(numbered.submit(3L)).hasSize(3);
-            assertThat(session.machine(type, nextNumber).submit(4L)).hasSize(4);
+            assertThat(session.machine(type, 3).submit(4L)).hasSize(4);
         }
     }
 }

@@ -251,24 +251,6 @@ final class SnapshotBackupTest {
     }
 
     @Test
-    void aMemberAtLevelOneServesOnlyAWholeLog() throws IOException {
-        Member member = keep(options("old").maxProtocolLevel(1).start(LISTEN));
-        append(member, 1);
-        try (PandoClient client = connect(member)) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            assertThat(client.backup(out)).isEqualTo(Backup.verify(save(out)));
-            appendAndCompact(member);
-            assertThatThrownBy(() -> client.backup(out))
-                    .isInstanceOf(ClosedException.class)
-                    .hasMessageStartingWith("The member is at protocol level 1, where a backup needs the whole log.")
-                    .hasMessageContaining("Entry 1 was compacted");
-            assertThatThrownBy(client::listenFromSnapshot)
-                    .isInstanceOf(NotDoneException.class)
-                    .hasMessageStartingWith("The member is at protocol level 1");
-        }
-    }
-
-    @Test
     void theIndexOfARawLogAdvancesOnlyIfItsSnapshotCoversAllData() throws IOException {
         Member member = keep(options("old").start(LISTEN));
         long snapshotIndex = appendAndCompact(member);

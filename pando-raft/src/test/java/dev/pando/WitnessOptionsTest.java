@@ -21,9 +21,7 @@ final class WitnessOptionsTest {
 
     @Test
     void contradictoryOptionsAreRejectedInEitherOrder() {
-        // A witness needs protocol level 4 (FeatureLevel.WITNESSES).
-        List<UnaryOperator<RaftOptions>> others = List.of(
-                RaftOptions::readReplica, options -> options.priority(1), options -> options.maxProtocolLevel(3));
+        List<UnaryOperator<RaftOptions>> others = List.of(RaftOptions::readReplica, options -> options.priority(1));
         for (UnaryOperator<RaftOptions> other : others) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> other.apply(Raft.options().witness()));

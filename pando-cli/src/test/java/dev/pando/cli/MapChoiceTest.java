@@ -72,17 +72,4 @@ final class MapChoiceTest {
                     .contains("has no map; it runs 'a' (retired), 'jobs' (pando/queue), 'map' (retired). Register");
         }
     }
-
-    @Test
-    void aMemberAtProtocolLevel1WorksWithAName() {
-        try (Member member = withMaps("old").maxProtocolLevel(1).start("127.0.0.1:0")) {
-            String via = member.self().address();
-
-            assertThat(cli.run("put", "k", "v", "--via", via, "--map", "old"))
-                    .as(cli.err())
-                    .isZero();
-            assertThat(cli.run("get", "k", "--via", via)).isEqualTo(2);
-            assertThat(cli.err()).endsWith("does not report the names of its state machines; give --map NAME\n");
-        }
-    }
 }

@@ -143,7 +143,7 @@ final class MemberCommandTest {
             "4MiB",
             "--accept-mixed-log",
             "--max-protocol-level",
-            "2",
+            "6",
             "--max-connections",
             "50",
             "--scrub-rate",
@@ -159,7 +159,7 @@ final class MemberCommandTest {
         assertThat(options.snapshotBytesPerSecond()).isEqualTo(4 << 20);
         assertThat(options.acceptsMixedLog()).isTrue();
         assertThat(options.rehearsesFailover()).isTrue();
-        assertThat(options.maxProtocolLevel()).isEqualTo(2);
+        assertThat(options.maxProtocolLevel()).isEqualTo(6);
         assertThat(options.maxConnections()).isEqualTo(50);
         assertThat(options.scrubBytesPerSecond()).isEqualTo(2 << 20);
         CompactionPolicy policy = options.compaction();
@@ -175,7 +175,7 @@ final class MemberCommandTest {
             value = {
                 "--priority 101       | 101",
                 "--max-connections 0 | The maximum number of connections must be at least 1",
-                "--max-protocol-level 0 | The maximum protocol level must be at least 1",
+                "--max-protocol-level 5 | The maximum protocol level must be at least 6",
                 "--compact-after 1MiB | --compact-after requires --map",
                 "--map m --compact-after 0 | The compaction threshold must be at least 1 byte, but was 0",
                 "--segment 1KiB       | The segment size must be 8 KiB to 1 GiB, but was 1024 bytes",

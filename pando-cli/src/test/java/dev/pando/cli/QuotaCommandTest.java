@@ -27,8 +27,6 @@ class QuotaCommandTest {
     /** Another thread sets the default quota. Storing this many values takes far longer than that thread can stall. */
     private static final int MAX_VALUES = 300_000;
 
-    private static final int PROTOCOL_LEVEL_WITHOUT_QUOTAS = 2;
-
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @TempDir
@@ -59,7 +57,6 @@ class QuotaCommandTest {
                 PandoClient client = PandoClient.connect(member.address())) {
             String[] put = {"put", "--via", member.address(), "k", "x".repeat(2_000)};
             assertThat(quota(member)).isEqualTo("0 B used, no limit (default)");
-            assertThat(client.status().protocolLevel()).isEqualTo(PROTOCOL_LEVEL_WITHOUT_QUOTAS);
 
             int storedKibibytes = fill(ReplicatedMap.of(client, "m")::put);
             assertThat(storedKibibytes).isGreaterThan(10); // most of the 16 KiB

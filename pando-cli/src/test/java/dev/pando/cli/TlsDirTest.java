@@ -13,6 +13,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -143,7 +144,8 @@ final class TlsDirTest {
         try (Transport transport =
                 new TcpTransport(TcpOptions.builder().tls(tls).build())) {
             int electionTimeoutMs = (int) RealClock.ELECTION_TIMEOUT.toMillis();
-            Hello joiner = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, electionTimeoutMs, 1);
+            Hello joiner = new Hello(
+                    1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, electionTimeoutMs, 1, "", Descent.NONE);
             transport.connect(member.address(), joiner, new ConnectionHandler() {
                 @Override
                 public void opened(Connection connection, Verdict.Welcome welcome) {

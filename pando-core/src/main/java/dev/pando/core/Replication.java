@@ -2,7 +2,6 @@ package dev.pando.core;
 
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.message.Message;
@@ -318,6 +317,6 @@ final class Replication {
                 entries,
                 log.commitIndex(),
                 leader.round,
-                leader.leaseRound == 0 && state.configuration().level() >= FeatureLevel.LEASE_FREE_REQUESTS));
+                leader.leaseRound == 0));
     }
 }

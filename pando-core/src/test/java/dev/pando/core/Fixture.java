@@ -163,7 +163,7 @@ final class Fixture {
 
     static AppendRequest append(
             MemberId from, MemberId to, long term, long previous, long previousTerm, long commit, LogEntry... entries) {
-        return new AppendRequest(from, to, term, previous, previousTerm, List.of(entries), commit, 0);
+        return new AppendRequest(from, to, term, previous, previousTerm, List.of(entries), commit, 0, false);
     }
 
     static AppendRequest round(AppendRequest request, long round) {
@@ -175,7 +175,8 @@ final class Fixture {
                 request.previousTerm(),
                 request.entries(),
                 request.commitIndex(),
-                round);
+                round,
+                false);
     }
 
     static AppendResponse appended(MemberId from, MemberId to, long term, long index) {

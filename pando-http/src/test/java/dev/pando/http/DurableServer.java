@@ -19,12 +19,11 @@ public final class DurableServer implements AutoCloseable {
     private final HttpServer server;
     private final boolean hasMap;
 
-    public DurableServer(Path dir, boolean hasMap, int level) {
+    public DurableServer(Path dir, boolean hasMap) {
         ServedMap map = new ServedMap("settings");
         RaftOptions plain = Raft.options()
                 .dataDir(dir)
                 .segmentBytes(SEGMENT_BYTES)
-                .maxProtocolLevel(level)
                 .electionTimeout(RealClock.ELECTION_TIMEOUT)
                 .compaction(CompactionPolicy.bySize(4 * SEGMENT_BYTES));
         RaftOptions options = hasMap ? map.register(plain) : plain;

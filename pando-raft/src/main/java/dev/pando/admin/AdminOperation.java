@@ -2,10 +2,8 @@ package dev.pando.admin;
 
 import dev.pando.Codec;
 import dev.pando.MachineType;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.format.Postponement;
 import dev.pando.transport.Packet;
@@ -111,18 +109,5 @@ public record AdminOperation(
     private static AdminOperation settlement(String failure, @Nullable MemberId replaced, boolean givesUpOld) {
         return new AdminOperation(
                 failure, true, false, false, id -> new Packet.SettleAlarm(id, replaced, givesUpOld, false));
-    }
-
-    /** Returns the protocol level that a connection needs for a request. */
-    public static int levelOf(Packet request) {
-        if (request instanceof Packet.ForceSkip) {
-            return FeatureLevel.FORCED_SKIP;
-        }
-        if (request instanceof Packet.PostponeDeadline) {
-            return FeatureLevel.DEADLINE_POSTPONEMENT;
-        }
-        return request instanceof Packet.Skip || request instanceof Packet.Retire
-                ? FeatureLevel.MACHINE_ADMINISTRATION
-                : ProtocolLevel.LOWEST;
     }
 }

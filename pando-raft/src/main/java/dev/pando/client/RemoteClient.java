@@ -257,7 +257,7 @@ public final class RemoteClient implements PandoClient {
         Objects.requireNonNull(out, "out");
         Status status = status();
         long last = await(engine.readIndex(addresses.timeoutNanos(ClientTimeout.STATUS)), "the commit index");
-        return BackupDownload.write(out, status, last, engine.export(), () -> tail(1, true));
+        return BackupDownload.write(out, status, last, engine.export());
     }
 
     @Override

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * A member's status, with the facts on which other members and clients decide. The status packet has no fields for
  * these facts, so they travel among its metrics, where a reader ignores the names that it does not know. Immutable.
  *
- * <p>To add a field, declare it below. Its comment gives the first release that sends it, and what its absence means.
- * An older sender leaves the field out, so that meaning must be safe. A released name never changes.
+ * <p>To add a field, declare it below. Its comment says what its absence means. The previous release leaves the field
+ * out, so that meaning must be safe. A released name never changes.
  */
 public final class PeerReport {
     /** By name. Filled by the declarations below. */
@@ -35,45 +35,45 @@ public final class PeerReport {
     // Health
 
     /**
-     * Since 0.3. The index up to which the state machines have processed the log. Absent: the sender is older or has no
+     * The index up to which the state machines have processed the log. Absent: the sender has no
      * state machines, and the packet's applied indexes count.
      */
     public static final ReportField<Long> CHECKED_INDEX = declare(explicitNumber("health.checkedIndex"));
 
-    /** Since 0.3. The lowest index at which a state machine was halted by the checked index. Absent: none was. */
+    /** The lowest index at which a state machine was halted by the checked index. Absent: none was. */
     public static final ReportField<Long> HALTED_INDEX = declare(number("health.haltedIndex", 0));
 
-    /** Since 0.3. The sender rejects commands, because a halt has let the log reach its limit. Absent: it does not. */
+    /** The sender rejects commands, because a halt has let the log reach its limit. Absent: it does not. */
     public static final ReportField<Boolean> LOG_AT_LIMIT = declare(flag("health.logAtLimit"));
 
-    /** Since 0.3. The sender is not connected to a quorum. Absent: it could win an election. */
+    /** The sender is not connected to a quorum. Absent: it could win an election. */
     public static final ReportField<Boolean> NO_QUORUM = declare(flag("health.noQuorum"));
 
-    /** Since 0.4. The sender's disk is full, but has preallocated space. Absent: a full disk stores no entries. */
+    /** The sender's disk is full, but has preallocated space. Absent: a full disk stores no entries. */
     public static final ReportField<Boolean> STORING = declare(flag("health.storing"));
 
-    /** Since 0.4. The state machines were recently slow. Absent: they count as fast enough to lead. */
+    /** The state machines were recently slow. Absent: they count as fast enough to lead. */
     public static final ReportField<Boolean> SLOW = declare(flag("health.slow"));
 
     // Skips. Only a halted member sends these fields.
 
     /**
-     * Since 0.4. The index up to which each halted state machine's entries have taken effect. A state machine that is
+     * The index up to which each halted state machine's entries have taken effect. A state machine that is
      * left out has applied the checked index. Absent: only the packet's halted index is known.
      */
     public static final ReportField<Map<Integer, Long>> APPLIED = declare(byMachine("health.applied.", 256));
 
-    /** Since 0.4. The index up to which those entries may have taken effect before a restart. Absent: no doubt. */
+    /** The index up to which those entries may have taken effect before a restart. Absent: no doubt. */
     public static final ReportField<Map<Integer, Long>> IN_DOUBT = declare(byMachine("health.inDoubt.", 256));
 
-    /** Since 0.4. The sender's own {@link Runs} that it accounts for. Absent: its runs are not checked. */
+    /** The sender's own {@link Runs} that it accounts for. Absent: its runs are not checked. */
     public static final ReportField<List<Runs.Accounted>> ACCOUNTED_RUNS = declare(list(
             "health.run.",
             64,
             run -> Map.entry(Long.toHexString(run.run()) + "." + run.machine(), run.index()),
             (key, index) -> new Runs.Accounted(Long.parseUnsignedLong(key[0], 16), Integer.parseInt(key[1]), index)));
 
-    /** Since 0.4. The runs of other members that the sender has seen. Absent: it casts doubt on none. */
+    /** The runs of other members that the sender has seen. Absent: it casts doubt on none. */
     public static final ReportField<List<Runs.Seen>> SEEN_RUNS = declare(list(
             "health.seen.",
             64,
@@ -82,21 +82,21 @@ public final class PeerReport {
 
     // Repair of a wrong state
 
-    /** Since 0.4. The sender asks its leader for a snapshot up to at least this index. Absent: it needs none. */
+    /** The sender asks its leader for a snapshot up to at least this index. Absent: it needs none. */
     public static final ReportField<Long> NEEDED_SNAPSHOT = declare(number("health.neededSnapshot", 0));
 
-    /** Since 0.4. The sender knows that its state is wrong. Absent: its state may be right. */
+    /** The sender knows that its state is wrong. Absent: its state may be right. */
     public static final ReportField<Boolean> WRONG_STATE = declare(flag("health.wrongState"));
 
-    /** Since 0.4. The sender is a leader that a voter contradicts. Absent: its snapshots may be copied. */
+    /** The sender is a leader that a voter contradicts. Absent: its snapshots may be copied. */
     public static final ReportField<Boolean> DISPUTED = declare(flag("health.disputed"));
 
-    /** Since 0.4. The end of the log at the sender's last dispute. Absent: it distrusts no snapshot of a witness. */
+    /** The end of the log at the sender's last dispute. Absent: it distrusts no snapshot of a witness. */
     public static final ReportField<Long> SUSPECT_INDEX = declare(number("health.suspectIndex", 0));
 
     // The alarm about a divergence
 
-    /** Since 0.5. The sender's disputes; from a leader, also those of its followers. Absent: it knows of none. */
+    /** The sender's disputes; from a leader, also those of its followers. Absent: it knows of none. */
     public static final ReportField<List<Dispute>> DISPUTES = declare(list(
             "alarm.dispute.",
             64,
@@ -105,49 +105,48 @@ public final class PeerReport {
                     new Dispute(Integer.parseInt(key[0]), MemberId.parse(key[1]), MemberId.parse(key[2]), index)));
 
     /**
-     * Since 0.5. The index up to which an operator has had the sender's state replaced; 0 if none has. Absent: the
-     * sender is older, and must not be sent {@link Packet.SettleAlarm}.
+     * The index up to which an operator has had the sender's state replaced; 0 if none has. Always present.
      */
     public static final ReportField<Long> REPLACED_INDEX = declare(explicitNumber("alarm.replacedIndex"));
 
-    /** Since 0.5. No voter has confirmed the results that the sender has replayed. Absent: nothing waits for that. */
+    /** No voter has confirmed the results that the sender has replayed. Absent: nothing waits for that. */
     public static final ReportField<Boolean> REPLAYING = declare(flag("health.replaying"));
 
     // Recovery
 
-    /** Since 0.5. The sender's raised and dismissed conflicts over a recovery. Absent: it knows of none. */
+    /** The sender's raised and dismissed conflicts over a recovery. Absent: it knows of none. */
     public static final ReportField<List<RecoveryConflict>> CONFLICTS = declare(list(
             "alarm.conflict.",
             32,
             each -> Map.entry(String.join(".", each.key()), each.changes()),
             RecoveryConflict::of));
 
-    /** Since 0.5. The sender's cluster has given up all its predecessors. Absent: the handshake's descent counts. */
+    /** The sender's cluster has given up all its predecessors. Absent: the handshake's descent counts. */
     public static final ReportField<Boolean> OLD_GIVEN_UP = declare(flag("recovery.oldGivenUp"));
 
     // A leader's offer of a snapshot to its witnesses
 
-    /** Since 0.4. The index of the leader's snapshot; 0 if it has none. Absent: there is no offer. */
+    /** The index of the leader's snapshot; 0 if it has none. Absent: there is no offer. */
     public static final ReportField<Long> OFFERED_SNAPSHOT = declare(explicitNumber("health.offeredSnapshot"));
 
-    /** Since 0.4. The index up to which a divergence would have been detected by now. Absent: no copy is approved. */
+    /** The index up to which a divergence would have been detected by now. Absent: no copy is approved. */
     public static final ReportField<Long> COMPARED_INDEX = declare(explicitNumber("health.comparedIndex"));
 
     /** The value of {@link #MAX_BASE_INDEX} if the leader takes snapshots on request. */
     public static final long ANY_BASE = Long.MAX_VALUE;
 
-    /** Since 0.4. The index up to which a witness may delete entries. Absent: {@link #ANY_BASE}. */
+    /** The index up to which a witness may delete entries. Absent: {@link #ANY_BASE}. */
     public static final ReportField<Long> MAX_BASE_INDEX = declare(number("health.baseIndex", ANY_BASE));
 
     // Turns at snapshots that block commands
 
-    /** Since 0.6. The index at which the snapshot that awaits its turn became due, or 0. Absent: it grants no turns. */
+    /** The index at which the snapshot that awaits its turn became due, or 0. Absent: it grants no turns. */
     public static final ReportField<Long> SNAPSHOT_DUE_INDEX = declare(explicitNumber("snapshot.dueIndex"));
 
-    /** Since 0.6. For how long the sender's turn has lasted. Clients read it too. Absent: it is not taking a turn. */
+    /** For how long the sender's turn has lasted. Clients read it too. Absent: it is not taking a turn. */
     public static final ReportField<Long> SNAPSHOT_TURN_MS = declare(explicitNumber("snapshot.turnMs"));
 
-    /** Since 0.6. The one request for a turn that this leader grants. Absent: the members that wait keep waiting. */
+    /** The one request for a turn that this leader grants. Absent: the members that wait keep waiting. */
     public static final ReportField<List<SnapshotGrant>> SNAPSHOT_GRANT = declare(list(
             "snapshot.grant.",
             1,
@@ -159,34 +158,34 @@ public final class PeerReport {
     /** The most origins that one report holds. */
     public static final int MAX_ORIGINS = 64;
 
-    /** Since 0.4. The id of the files from which each state machine has started. Absent: nothing to compare. */
+    /** The id of the files from which each state machine has started. Absent: nothing to compare. */
     public static final ReportField<Map<Integer, Long>> ORIGINS = declare(byMachine("health.origin.", MAX_ORIGINS));
 
-    /** Since 0.4. False while the sender has origins that it will report later. Absent: it reports none at all. */
+    /** False while the sender has origins that it will report later. Absent: it reports none at all. */
     public static final ReportField<Boolean> ORIGINS_COMPLETE = declare(explicitFlag("health.origin.complete"));
 
     // Fields that clients read
 
     /**
-     * Since 0.4. The code of each halted state machine's remedy. Only a full status has it, and only until that has
+     * The code of each halted state machine's remedy. Only a full status has it, and only until that has
      * half of the metrics that it may have. Absent: the remedy is a skip.
      */
     static final ReportField<Map<Integer, Long>> REMEDIES =
             declare(byMachine("remedy.", Packet.Vitals.MAX_FIGURES / 2));
 
-    /** Since 0.4. The positions of the witnesses among the packet's at most 3,000 members. Absent: there are none. */
+    /** The positions of the witnesses among the packet's at most 3,000 members. Absent: there are none. */
     static final ReportField<BitSet> WITNESSES = declare(bits("witnesses.", 3_000));
 
-    /** Since 0.2. How many voters may fail. Absent: the reader estimates that from the packet's members. */
+    /** How many voters may fail. Absent: the reader estimates that from the packet's members. */
     static final ReportField<Long> SPARE_VOTERS = declare(explicitNumber("spareVoters"));
 
-    /** Since 0.2. The sender's requests to its leader are queued on a slow link. Absent: they can time out. */
+    /** The sender's requests to its leader are queued on a slow link. Absent: they can time out. */
     public static final ReportField<Boolean> FORWARDING = declare(flag("forwarding"));
 
-    /** Since 0.5, in a client's ping. A slow query of that client is running. Absent: the client may fail over. */
+    /** In a client's ping. A slow query of that client is running. Absent: the client may fail over. */
     public static final ReportField<Boolean> QUERY_RUNNING = declare(flag("query.running"));
 
-    /** Since 0.5, in a client's ping. A slow query holds the state machine thread. Absent: none is known to. */
+    /** In a client's ping. A slow query holds the state machine thread. Absent: none is known to. */
     public static final ReportField<Boolean> QUERY_HOLDS_THREAD = declare(flag("query.holdsThread"));
 
     private final Packet.StatusReply status;

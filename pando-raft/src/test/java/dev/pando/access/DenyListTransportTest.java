@@ -3,6 +3,7 @@ package dev.pando.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,7 +42,17 @@ final class DenyListTransportTest {
 
     static List<Verdict> verdicts() {
         return List.of(
-                new Verdict.Welcome(1, new ClusterId(1, 1), new MemberId(2, 2), 1024, 1, 0),
+                new Verdict.Welcome(
+                        1,
+                        new ClusterId(1, 1),
+                        new MemberId(2, 2),
+                        1024,
+                        1,
+                        0,
+                        0,
+                        Descent.NONE,
+                        1024,
+                        Optional.empty()),
                 new Verdict.Refusal(Verdict.Code.COPY, "Stop."));
     }
 

@@ -83,20 +83,6 @@ final class CommandFailuresTest {
     }
 
     @Test
-    void aMemberAtLevelOneGetsNeitherTargetsNorACloseRequest() {
-        world.a.supportOnlyLevelOne();
-        ClientEngine client = world.connected(world.a);
-        world.await(submit(client, ECHO, "1"));
-        world.await(client.close(null));
-        world.pass(seconds(1));
-
-        assertThat(world.a.receivedPackets(Packet.Append.class))
-                .singleElement()
-                .matches(append -> append.target() == null);
-        assertThat(world.a.receivedPackets(Packet.CloseSession.class)).isEmpty();
-    }
-
-    @Test
     void aNotDoneOutcomeFailsOnlyItsCommandOrAppend() {
         byte[] notDone = CommandOutcome.<String>notDone("No.").encode(Codec.strings());
         ClientEngine client = world.connected(world.a);

@@ -4,6 +4,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.transport.Connection;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,6 @@ final class FakeMember implements Transport.Acceptor {
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final AtomicLong bytesOfEntriesSent = new AtomicLong();
     private volatile Script script = (connection, packet) -> false;
-    private volatile int level = Hello.LEVEL;
     private volatile ClusterId reportedCluster;
     private volatile boolean checksCluster = true;
     private volatile int electionTimeoutMs;
@@ -105,10 +106,6 @@ final class FakeMember implements Transport.Acceptor {
         return handshakes.get();
     }
 
-    void supportOnlyLevelOne() {
-        level = 1;
-    }
-
     void reportCluster(ClusterId other) {
         reportedCluster = other;
     }
@@ -138,11 +135,6 @@ final class FakeMember implements Transport.Acceptor {
     }
 
     @Override
-    public int highestLevel() {
-        return level;
-    }
-
-    @Override
     public Verdict greet(Hello hello) {
         handshakes.incrementAndGet();
         Verdict.Refusal rejection = refusal;
@@ -160,7 +152,17 @@ final class FakeMember implements Transport.Acceptor {
         if (hello.expected() != null && !hello.expected().equals(id)) {
             return new Verdict.Refusal(Verdict.Code.OTHER_MEMBER, "This is another member.");
         }
-        return new Verdict.Welcome(Hello.LEVEL, reportedCluster, id, MAX_ENTRY_BYTES, 1, 0, electionTimeoutMs);
+        return new Verdict.Welcome(
+                Hello.LEVEL,
+                reportedCluster,
+                id,
+                MAX_ENTRY_BYTES,
+                1,
+                0,
+                electionTimeoutMs,
+                Descent.NONE,
+                MAX_ENTRY_BYTES,
+                Optional.empty());
     }
 
     @Override

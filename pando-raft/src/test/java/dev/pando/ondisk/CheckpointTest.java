@@ -228,27 +228,6 @@ final class CheckpointTest extends OnDiskFixture {
     }
 
     @Test
-    void streamSnapshotBelowLevelThreeIsImportedAfterTheUpgrade() throws IOException {
-        Member old = start(options("a").maxProtocolLevel(2));
-        add(old, 2);
-        compact(old);
-        old.close();
-        assertThat(snapshotFiles("a", ".file")).isEmpty();
-
-        Member upgraded = closedLater(options("a").resume(LISTEN));
-        long total = submit(upgraded, "add");
-        assertThat(total).isEqualTo(3);
-        while (upgraded.committedProtocolLevel() < 3) {
-            total = submit(upgraded, "add");
-        }
-
-        add(upgraded, 1);
-        compact(upgraded);
-        assertCountAfterRestart(upgraded, total + 1);
-        assertThat(snapshotFiles("a", ".file")).isNotEmpty();
-    }
-
-    @Test
     void closingAfterALongLogTakesALastCheckpoint() throws IOException {
         Member member = start(options("a").segmentBytes(1 << 20));
         for (int i = 0; i < 5; i++) {

@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import dev.pando.AccessRole;
-import dev.pando.recipes.call.NewerFeature;
 import dev.pando.recipes.call.RecipeLevel;
 import dev.pando.recipes.quota.QuotaChange;
 import dev.pando.recipes.wire.CompactCodec;
@@ -273,7 +272,7 @@ sealed interface LockCommand {
                 case 'A' -> new SessionAcquire(readAcquire(in), Wire.readNumber(in));
                 case 'x' -> new LeaveQueues(in.readLong());
                 case 'w' -> new Turn(Wire.readText(in), Wire.readNumber(in));
-                default -> throw NewerFeature.unknownCommandType("lock", kind);
+                default -> throw new IOException("Unknown lock command type " + kind + ".");
             };
         }
     }

@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import dev.pando.AccessRole;
-import dev.pando.recipes.call.NewerFeature;
 import dev.pando.recipes.call.RecipeLevel;
 import dev.pando.recipes.quota.QuotaChange;
 import dev.pando.recipes.wire.CompactCodec;
@@ -292,7 +291,7 @@ sealed interface MapCommand {
                 case 'p' ->
                     new Put(Wire.readText(in), Wire.readBytes(in), Wire.readNumber(in) - 1, Wire.readNumber(in));
                 case 'r' -> new Remove(Wire.readText(in), Wire.readNumber(in) - 1);
-                default -> throw NewerFeature.unknownCommandType("map", kind);
+                default -> throw new IOException("Unknown map command type " + kind + ".");
             };
         }
     }

@@ -5,7 +5,6 @@ import static dev.pando.recipes.call.Arguments.required;
 import dev.pando.ClientSession;
 import dev.pando.Codec;
 import dev.pando.Machine;
-import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.recipes.call.Calls;
 import dev.pando.recipes.call.Durations;
@@ -23,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * returns it. This class is not thread-safe.
  *
  * <p>A transaction has at most 1,000 conditions and 1,000 changes, and changes each key at most once
- * ({@link IllegalArgumentException}). As a whole, it must fit into {@link RaftOptions#maxEntryBytes}. Below protocol
- * level 2, committing fails with {@link NotDoneException}.
+ * ({@link IllegalArgumentException}). As a whole, it must fit into {@link RaftOptions#maxEntryBytes}.
  *
  * @param <T> the type of the values
  * @apiNote Application API.

@@ -67,8 +67,7 @@ public final class NumberedRequest {
      * lease, and then call this method.
      *
      * <p>If the wait obtained the lock, this call starts the whole lease. Otherwise it makes a last attempt to lock.
-     * If an earlier attempt of the request has used the number, this call only returns that attempt's result. Needs
-     * protocol level 4.
+     * If an earlier attempt of the request has used the number, this call only returns that attempt's result.
      *
      * @param token the token that the wait obtained, if any. If the result has another token, unlock this one. Do not
      *     unlock it if the outcome is unknown
@@ -95,8 +94,7 @@ public final class NumberedRequest {
     }
 
     /**
-     * Like {@link #confirmLockAsync}, for a wait with {@link ReplicatedQueue#takeAsync(Duration, Duration)}. Needs
-     * protocol level 4.
+     * Like {@link #confirmLockAsync}, for a wait with {@link ReplicatedQueue#takeAsync(Duration, Duration)}.
      *
      * @since 0.4
      */

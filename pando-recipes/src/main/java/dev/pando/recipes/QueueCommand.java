@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import dev.pando.AccessRole;
-import dev.pando.recipes.call.NewerFeature;
 import dev.pando.recipes.call.RecipeLevel;
 import dev.pando.recipes.quota.QuotaChange;
 import dev.pando.recipes.wire.CompactCodec;
@@ -246,7 +245,7 @@ sealed interface QueueCommand {
                 case 'x' -> new Discard(Wire.readNumber(in));
                 case 'l' -> new DeadLetters(Wire.readNumber(in), Wire.readNumber(in));
                 case 'a' -> new Available();
-                default -> throw NewerFeature.unknownCommandType("queue", kind);
+                default -> throw new IOException("Unknown queue command type " + kind + ".");
             };
         }
     }

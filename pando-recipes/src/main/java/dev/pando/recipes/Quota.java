@@ -2,10 +2,8 @@ package dev.pando.recipes;
 
 import dev.pando.Consistency;
 import dev.pando.Machine;
-import dev.pando.NotDoneException;
 import dev.pando.Usage;
 import dev.pando.recipes.call.Arguments;
-import dev.pando.recipes.call.NewerFeature;
 import dev.pando.recipes.call.TimedMachine;
 import dev.pando.recipes.quota.LimitedMachine;
 import dev.pando.recipes.quota.QuotaChange;
@@ -17,9 +15,8 @@ import java.util.function.Function;
  * grow the state beyond it fails with {@link dev.pando.QuotaExceededException}; all other calls and expiry go on. A
  * quota below the present size deletes nothing.
  *
- * <p>A change needs protocol level 3, and fails with {@link NotDoneException} unless all members support that. Each
- * method returns the usage after its change. Under an access policy, a remote caller needs the role {@code admin} on
- * everything for a change, because all state machines share the heap. This class is thread-safe.
+ * <p>Each method returns the usage after its change. Under an access policy, a remote caller needs the role
+ * {@code admin} on everything for a change, because all state machines share the heap. This class is thread-safe.
  *
  * @apiNote Application API.
  * @since 0.3
@@ -38,13 +35,12 @@ public final class Quota {
 
     /** Returns the size and the quota, using a linearizable read. */
     public Usage usage() {
-        return NewerFeature.QUOTAS.call(() -> TimedMachine.read(machine, LimitedMachine.USAGE, ""));
+        return TimedMachine.read(machine, LimitedMachine.USAGE, "");
     }
 
     /** Asynchronous form of {@link #usage}, with no timeout. */
     public CompletableFuture<Usage> usageAsync(Consistency consistency) {
-        return NewerFeature.QUOTAS.callAsync(
-                machine.queries(LimitedMachine.USAGE).readAsync("", Arguments.required(consistency, "consistency")));
+        return machine.queries(LimitedMachine.USAGE).readAsync("", Arguments.required(consistency, "consistency"));
     }
 
     /**
@@ -80,14 +76,12 @@ public final class Quota {
     }
 
     private Usage change(QuotaChange change) {
-        NewerFeature.QUOTAS.call(() -> submit.apply(change));
+        submit.apply(change);
         return usage();
     }
 
     private CompletableFuture<Usage> changeAsync(QuotaChange change) {
-        return NewerFeature.QUOTAS
-                .callAsync(submitAsync.apply(change))
-                .thenCompose(done -> usageAsync(Consistency.LINEARIZABLE));
+        return submitAsync.apply(change).thenCompose(done -> usageAsync(Consistency.LINEARIZABLE));
     }
 
     private static long checked(long bytes) {

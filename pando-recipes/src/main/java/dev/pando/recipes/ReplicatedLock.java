@@ -12,7 +12,6 @@ import dev.pando.RaftOptions;
 import dev.pando.recipes.call.Arguments;
 import dev.pando.recipes.call.Calls;
 import dev.pando.recipes.call.Durations;
-import dev.pando.recipes.call.NewerFeature;
 import dev.pando.recipes.call.TimedMachine;
 import dev.pando.recipes.thread.DaemonTimer;
 import dev.pando.recipes.thread.LeaseTimer;
@@ -99,9 +98,8 @@ public final class ReplicatedLock {
      *
      * <p>A call that times out, is interrupted or fails leaves the queue. All waiters of a client or member leave at
      * once when it closes, or when the client's process dies. Those of a member that crashes leave when it restarts.
-     * Until then they, like those of a process that hangs,
-     * together delay the next one by one lease or 5 s, whichever is shorter; below protocol level 3, each does. A
-     * waiter that misses its turn goes to the end of the queue.
+     * Until then they, like those of a process that hangs, together delay the next one by one lease or 5 s, whichever
+     * is shorter. A waiter that misses its turn goes to the end of the queue.
      *
      * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      * @param lease how long others wait after the holder disappears. Must be at least 100 ms, and should be at least
@@ -110,7 +108,6 @@ public final class ReplicatedLock {
      * @param timeout how long to wait; zero acquires only a free lock. A command in flight may add up to 5 s
      * @return the handle, or empty if the lock was not acquired within the timeout
      * @throws dev.pando.InterruptedOperationException if the thread is interrupted; its interrupt status stays set
-     * @throws dev.pando.NotDoneException if the cluster is below protocol level 2
      */
     public Optional<LockHandle> acquire(String name, String owner, Duration lease, Duration timeout) {
         return acquisition(name, owner, lease, timeout, new DaemonTimer()).await();
@@ -250,21 +247,17 @@ public final class ReplicatedLock {
      * @param prefix selects the names that start with it; empty for all
      * @param after null for the first page, and then the name of the previous page's last lock
      * @param limit the most locks to return, from 1 to 10,000
-     * @throws dev.pando.NotDoneException if a client reads from a member older than 0.3
      * @since 0.3
      */
     public List<LockStatus> list(String prefix, @Nullable String after, int limit) {
-        return NewerFeature.LOCK_LISTING
-                .call(() -> machine.read(listing(prefix, after, limit)))
-                .page();
+        return machine.read(listing(prefix, after, limit)).page();
     }
 
     /** Asynchronous form of {@link #list}, with no timeout. */
     public CompletableFuture<List<LockStatus>> listAsync(
             String prefix, @Nullable String after, int limit, Consistency consistency) {
         return Calls.map(
-                NewerFeature.LOCK_LISTING.callAsync(
-                        machine.readAsync(listing(prefix, after, limit), required(consistency, "consistency"))),
+                machine.readAsync(listing(prefix, after, limit), required(consistency, "consistency")),
                 LockCommand.Result::page);
     }
 

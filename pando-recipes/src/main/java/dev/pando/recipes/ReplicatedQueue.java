@@ -12,7 +12,6 @@ import dev.pando.RaftOptions;
 import dev.pando.recipes.call.Arguments;
 import dev.pando.recipes.call.Calls;
 import dev.pando.recipes.call.Durations;
-import dev.pando.recipes.call.NewerFeature;
 import dev.pando.recipes.call.TimedMachine;
 import dev.pando.recipes.thread.DaemonTimer;
 import dev.pando.recipes.thread.LeaseTimer;
@@ -29,9 +28,6 @@ import java.util.function.Supplier;
  * done nor renews the lease, the item returns to its original position for another consumer. Each item is therefore
  * processed at least once, and by two consumers at once if one outlasts its lease. {@link QueueItem#token} tells them
  * apart, like the fencing token of a {@link ReplicatedLock}.
- *
- * <p>Delays, delivery limits and dead letters need protocol level 2. Below it, their commands throw
- * {@link NotDoneException}, and a waiting take sees that a lease has expired only after the next command.
  *
  * <p>Items must fit into {@link RaftOptions#maxEntryBytes}, with a few bytes to spare, and are copied on the way in and
  * out. Leases are at least 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is
@@ -263,17 +259,13 @@ public final class ReplicatedQueue {
      * @throws NotDoneException if a client reads from a member whose version has no dead letters
      */
     public List<QueueItem> deadLetters(long afterId, int limit) {
-        return NewerFeature.DEAD_LETTERS
-                .call(() -> machine.read(pageQuery(afterId, limit)))
-                .page();
+        return machine.read(pageQuery(afterId, limit)).page();
     }
 
     /** Asynchronous form of {@link #deadLetters}, with no timeout. */
     public CompletableFuture<List<QueueItem>> deadLettersAsync(long afterId, int limit) {
         return Calls.map(
-                NewerFeature.DEAD_LETTERS.callAsync(
-                        machine.readAsync(pageQuery(afterId, limit), Consistency.LINEARIZABLE)),
-                QueueCommand.Result::page);
+                machine.readAsync(pageQuery(afterId, limit), Consistency.LINEARIZABLE), QueueCommand.Result::page);
     }
 
     private static QueueCommand pageQuery(long afterId, int limit) {
@@ -328,18 +320,16 @@ public final class ReplicatedQueue {
     /**
      * Returns the number of items in each state, using a linearizable read.
      *
-     * @throws NotDoneException if a client reads from a member older than 0.3
      * @since 0.3
      */
     public QueueStatus status() {
-        return statusOf(NewerFeature.QUEUE_STATUS.call(() -> machine.read(new QueueCommand.Status())));
+        return statusOf(machine.read(new QueueCommand.Status()));
     }
 
     /** Asynchronous form of {@link #status}, with no timeout. */
     public CompletableFuture<QueueStatus> statusAsync(Consistency consistency) {
         return Calls.map(
-                NewerFeature.QUEUE_STATUS.callAsync(
-                        machine.readAsync(new QueueCommand.Status(), required(consistency, "consistency"))),
+                machine.readAsync(new QueueCommand.Status(), required(consistency, "consistency")),
                 ReplicatedQueue::statusOf);
     }
 

@@ -20,7 +20,7 @@
  * work on an interrupted thread and preserve its interrupt status.
  *
  * <p>Leases, delays and TTLs are in replicated time ({@link dev.pando.CommandContext#timeMs}), which stops while the
- * cluster has no leader. Keys and leases expire on time even if the cluster is idle, once it runs at protocol level 2.
+ * cluster has no leader. Keys and leases expire on time even if the cluster is idle.
  * A duration of {@link Long#MAX_VALUE} milliseconds or more never ends.
  */
 @NullMarked

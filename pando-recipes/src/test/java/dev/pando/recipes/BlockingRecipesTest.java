@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.InterruptedOperationException;
 import dev.pando.Member;
-import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftException;
@@ -182,27 +181,6 @@ final class BlockingRecipesTest {
         continuations.forEach(continuation -> assertThatThrownBy(continuation::join)
                 .hasCauseInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("could deadlock"));
-    }
-
-    @Test
-    void belowLevel2OnlyTheNewCommandsFail() {
-        try (Member old = start(Raft.options().maxProtocolLevel(1))) {
-            ReplicatedLock locks = ReplicatedLock.of(old, "locks");
-            ReplicatedQueue queue = ReplicatedQueue.of(old, "queue");
-            queue.offer(new byte[1]);
-            long token = queue.take(LONG, LONG).orElseThrow().token();
-            List<Runnable> calls = List.of(
-                    () -> locks.acquire("l", "ann", LONG, LONG),
-                    () -> queue.giveBack(token, LONG),
-                    () -> queue.limitDeliveries(1),
-                    () -> queue.requeue(1),
-                    () -> queue.discard(1));
-            calls.forEach(call -> assertThatThrownBy(call::run)
-                    .isInstanceOf(NotDoneException.class)
-                    .hasMessageContaining("level 2"));
-            assertThat(queue.giveBack(token, Duration.ZERO)).isTrue();
-            assertThat(locks.tryLock("l", "ann", LONG).acquired()).isTrue();
-        }
     }
 
     @Test

@@ -4,12 +4,10 @@ import static dev.pando.recipes.DirectMap.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.Member;
-import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
@@ -103,18 +101,5 @@ final class MapClusterTest {
             assertThatExceptionOfType(CompactedException.class)
                     .isThrownBy(() -> next(ReplicatedMap.of(client, "m").watch("a", 0)));
         }
-    }
-
-    @Test
-    void level1AllowsListingsAndWatchesButNoTransactions() {
-        ReplicatedMap map =
-                ReplicatedMap.of(started(OPTIONS.ephemeral().maxProtocolLevel(1).start(ANY_PORT)), "m");
-        map.put("a", bytes("1"));
-
-        assertThat(map.list("", 5).entries().keySet()).containsExactly("a");
-        assertThat(next(map.watch("a", 0))).isEqualTo("[a set]");
-        assertThatThrownBy(() -> map.transaction().remove("a").commit())
-                .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining("needs protocol level 2");
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
-import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.QuotaExceededException;
 import dev.pando.Raft;
@@ -118,9 +117,7 @@ final class QuotaTest {
                 PandoClient client = PandoClient.connect(member.self().address())) {
             ReplicatedQueue queue = ReplicatedQueue.of(client, "q").withTimeout(MINUTE);
             queue.limitDeliveries(1);
-            assertThat(member.committedProtocolLevel()).isEqualTo(2);
             assertThat(queue.quota().set(twoItemsBytes)).isEqualTo(explicitUsage(0, twoItemsBytes));
-            assertThat(member.committedProtocolLevel()).isEqualTo(3);
             long dead = queue.offer(item);
             queue.offer(item);
             QueueItem first = queue.take(MINUTE).orElseThrow();
@@ -148,22 +145,6 @@ final class QuotaTest {
             assertRejected(() -> locks.acquire("a", "o", MINUTE, MINUTE));
             assertThat(locks.renew("a", token, MINUTE)).isTrue();
             assertThat(locks.unlock("a", token)).isTrue();
-        }
-    }
-
-    @Test
-    void memberAtLevelTwoPreventsQuotasButNotLocks() {
-        try (Member seed = options().start("127.0.0.1:0");
-                Member older = options()
-                        .maxProtocolLevel(2)
-                        .join("127.0.0.1:0", seed.self().address())) {
-            ReplicatedLock locks = ReplicatedLock.of(seed, "l");
-
-            assertThatThrownBy(() -> locks.quota().set(1))
-                    .isInstanceOf(NotDoneException.class)
-                    .hasMessageContaining("needs protocol level 3");
-            locks.acquire("a", "o", MINUTE, MINUTE).orElseThrow().close();
-            assertThat(older.committedProtocolLevel()).isEqualTo(2);
         }
     }
 

@@ -24,29 +24,13 @@ final class UnmanagedAcquisitionTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofMillis(100);
 
-    private static Member start(int maxLevel) {
-        return ReplicatedLock.register(Raft.options().ephemeral().maxProtocolLevel(maxLevel), "locks")
-                .start("127.0.0.1:0");
-    }
-
-    @Test
-    void atLevel2ARenewalStartsTheWholeLease() {
-        try (Member member = start(/* maxLevel= */ 2)) {
-            ReplicatedLock locks = ReplicatedLock.of(member, "locks");
-            locks.tryLock("l", "ann", SHORT);
-
-            LockHolder bob =
-                    locks.acquireUnmanagedAsync("l", "bob", HOUR, HOUR).join().orElseThrow();
-
-            assertThat(bob.expiresAtMs()).isGreaterThan(HOUR.toMillis());
-            assertThat(locks.holder("l")).contains(bob);
-            assertThat(member.committedProtocolLevel()).isEqualTo(2);
-        }
+    private static Member start() {
+        return ReplicatedLock.register(Raft.options().ephemeral(), "locks").start("127.0.0.1:0");
     }
 
     @Test
     void commitSlowerThanTheLeaseCostsNoWaiterItsPlace() {
-        try (Member member = start(/* maxLevel= */ 3)) {
+        try (Member member = start()) {
             ReplicatedLock locks = ReplicatedLock.of(member, "locks");
             CompletableFuture<Void> granted = new CompletableFuture<>();
             CompletableFuture<Void> resumed = new CompletableFuture<>();

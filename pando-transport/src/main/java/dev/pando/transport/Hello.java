@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The handshake request: the first message on a connection.
  *
- * @param minLevel the lowest protocol level that the sender accepts; for a member, its cluster's level
+ * @param minLevel the lowest protocol level that the sender accepts; for a member, at least its cluster's level
  * @param maxLevel the highest protocol level that the sender supports
  * @param cluster the sender's cluster; {@link ClusterId#UNKNOWN} for a client or joining member that accepts any
  * @param sender the connecting member, or null for a client
@@ -38,43 +38,6 @@ public record Hello(
     /** The highest protocol level that this version supports. */
     public static final int LEVEL = ProtocolLevel.HIGHEST;
 
-    /** Creates the hello of a sender whose cluster was not created by a recovery. */
-    public Hello(
-            int minLevel,
-            int maxLevel,
-            ClusterId cluster,
-            @Nullable MemberId sender,
-            @Nullable MemberId expected,
-            int maxEntryBytes,
-            int electionTimeoutMs,
-            long incarnation,
-            String address) {
-        this(
-                minLevel,
-                maxLevel,
-                cluster,
-                sender,
-                expected,
-                maxEntryBytes,
-                electionTimeoutMs,
-                incarnation,
-                address,
-                Descent.NONE);
-    }
-
-    /** Creates a hello that does not state the sender's address. */
-    public Hello(
-            int minLevel,
-            int maxLevel,
-            ClusterId cluster,
-            @Nullable MemberId sender,
-            @Nullable MemberId expected,
-            int maxEntryBytes,
-            int electionTimeoutMs,
-            long incarnation) {
-        this(minLevel, maxLevel, cluster, sender, expected, maxEntryBytes, electionTimeoutMs, incarnation, "");
-    }
-
     /** Returns whether the sender is a member or about to become one. Clients state no options. */
     public boolean isOfMember() {
         return sender != null || maxEntryBytes != 0;
@@ -87,6 +50,6 @@ public record Hello(
 
     /** Returns the hello of a client that expects a specific member, or any member if {@code expected} is null. */
     public static Hello client(ClusterId cluster, @Nullable MemberId expected) {
-        return new Hello(ProtocolLevel.LOWEST, LEVEL, cluster, null, expected, 0, 0, 0);
+        return new Hello(ProtocolLevel.BASELINE, LEVEL, cluster, null, expected, 0, 0, 0, "", Descent.NONE);
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's request to a host as a whole, or the host's response. Each admin channel carries one request and its
- * response. Needs protocol level 2.
+ * response.
  *
  * @hidden Internal.
  * @since 0.2
@@ -19,7 +19,7 @@ public sealed interface HostPacket extends Packet.OfHost {
     /** The most addresses in a response. */
     int MAX_HOSTS = 1_024;
 
-    /** The cluster id in the handshake of a host that understands {@link FleetMessage}. Older hosts send none. */
+    /** The cluster id in a host's handshake on an admin channel. Clients of release 0.7 require it. */
     ClusterId SUPPORTS_FLEETS = new ClusterId(0, 1);
 
     /**
@@ -30,13 +30,6 @@ public sealed interface HostPacket extends Packet.OfHost {
     record FleetMessage(ByteBuffer bytes) implements HostPacket {}
 
     /**
-     * Asks whether the host has a replica of a group. Answered by {@link Located}.
-     *
-     * @hidden
-     */
-    record Locate(String group) implements HostPacket {}
-
-    /**
      * What a host knows of a group.
      *
      * @param cluster the group's cluster id, or {@link ClusterId#UNKNOWN} if the host has no running replica
@@ -44,14 +37,7 @@ public sealed interface HostPacket extends Packet.OfHost {
      * @param otherHosts the hosts in the replica's roster, then those that are connected
      * @hidden
      */
-    record Located(ClusterId cluster, boolean hasReplica, List<String> otherHosts) implements HostPacket {}
-
-    /**
-     * Requests the replicas whose group names sort after a name, which may be empty. Answered by {@link ReplicaPage}.
-     *
-     * @hidden
-     */
-    record ListReplicas(String after) implements HostPacket {}
+    record Located(ClusterId cluster, boolean hasReplica, List<String> otherHosts) {}
 
     /**
      * Some of a host's replicas, sorted by group name.
@@ -59,8 +45,7 @@ public sealed interface HostPacket extends Packet.OfHost {
      * @param address the host's advertised address
      * @hidden
      */
-    record ReplicaPage(String address, List<String> connectedHosts, List<Replica> replicas, boolean isLast)
-            implements HostPacket {
+    record ReplicaPage(String address, List<String> connectedHosts, List<Replica> replicas, boolean isLast) {
         public static final int MAX_REPLICAS = 256;
     }
 

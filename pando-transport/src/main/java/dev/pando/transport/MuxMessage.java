@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A message on a link: a connection to a host, which carries the connections of many Raft groups as numbered channels.
- * A transport carries these like any other packet. Needs protocol level 2.
+ * A transport carries these like any other packet.
  *
  * @hidden Internal.
  * @since 0.2

@@ -57,7 +57,7 @@ public sealed interface Packet {
      * A state machine's name and kind, as a member has registered it or a client means it.
      *
      * @param kind empty if the state machine's type states none
-     * @param version the highest version that the member supports; 0 in a client's call. Needs protocol level 4 unless 0
+     * @param version the highest version that the member supports; 0 in a client's call
      */
     record MachineRef(String name, String kind, int version) {
         /** The target of a raw append whose sender understands a {@link CommandResults} that rejects it. */
@@ -85,9 +85,9 @@ public sealed interface Packet {
      *     belongs to its own session. A non-leader rejects an append from a member instead of forwarding it again
      * @param machine the state machine that the payloads are commands for, 1 to 65,535; 0 for none
      * @param payloads at most {@link #MAX_PAYLOADS}
-     * @param target the state machine that a client means, or null if it is not stated. Needs protocol level 2
+     * @param target the state machine that a client means, or null if it is not stated
      * @param timeouts null if they are not stated. An append without payloads that has them only updates those of
-     *     commands that were sent before. Needs protocol level 6
+     *     commands that were sent before
      */
     record Append(
             long session,
@@ -151,7 +151,7 @@ public sealed interface Packet {
 
     /**
      * Ends a client session. Safe to retry. Answered by {@link AppendRefused}, whose code is {@code NO_SESSION} once
-     * the session has ended. Needs protocol level 2.
+     * the session has ended.
      *
      * @param opened the index of the entry that opened the session
      */
@@ -179,7 +179,7 @@ public sealed interface Packet {
 
     /**
      * A part of one large outcome, sent instead of {@link CommandResults} to a client that states its commands'
-     * targets. An outcome's chunks are sent in order, with no other chunk between them. Needs protocol level 2.
+     * targets. An outcome's chunks are sent in order, with no other chunk between them.
      *
      * @param totalBytes the size of the whole outcome
      * @param offset the position of these bytes in the outcome
@@ -230,7 +230,7 @@ public sealed interface Packet {
             /** A state machine has halted on the member; it may still run on another. */
             HALTED,
             /**
-             * The caller lacks a role. Retrying does not help. Below protocol level 4, it is sent as {@link #INVALID}.
+             * The caller lacks a role. Retrying does not help.
              *
              * @since 0.4
              */
@@ -257,7 +257,7 @@ public sealed interface Packet {
      * @param machine the state machine's number, 1 to 65,535
      * @param freshness the required consistency
      * @param query the query, encoded by the state machine's command codec
-     * @param target the state machine that the client means, or null if it is not stated. Needs protocol level 2
+     * @param target the state machine that the client means, or null if it is not stated
      * @param isTyped whether the query is of the state machine's separate query type instead. Needs a target
      * @param waitMs how long the receiver runs the query again after each change, for as long as its result is null; 0
      *     to 65,535. Above 0, it needs a target
@@ -282,7 +282,7 @@ public sealed interface Packet {
             this(requestId, machine, freshness, query, null);
         }
 
-        /** Returns the maximum size of a query, and at protocol level 2 of its result. */
+        /** Returns the maximum size of a query and of its result. */
         public static int maxBytes(int maxEntryBytes) {
             return maxEntryBytes + QueryReply.MAX_BYTES;
         }
@@ -306,19 +306,18 @@ public sealed interface Packet {
     }
 
     /**
-     * A chunk of a large query result. Chunks are sent in order, so a client on a slow link sees progress. Needs
-     * protocol level 2.
+     * A chunk of a large query result. Chunks are sent in order, so a client on a slow link sees progress.
      *
      * @param totalBytes the size of the whole result; at most {@link Query#maxBytes}
      * @param bytes must not change; read it through a {@linkplain ByteBuffer#duplicate duplicate}
      */
     record QueryChunk(long requestId, int totalBytes, int offset, ByteBuffer bytes) implements Packet {}
 
-    /** Reports that a query returned null. Needs protocol level 2. */
+    /** Reports that a query returned null. */
     record QueryNull(long requestId) implements Packet {}
 
     /**
-     * Reports that a query or a codec threw an exception. Retrying does not help. Needs protocol level 2.
+     * Reports that a query or a codec threw an exception. Retrying does not help.
      *
      * @param exception the exception's class name
      * @param index the log index that the exception carries, or 0
@@ -326,7 +325,7 @@ public sealed interface Packet {
     record QueryThrew(
             long requestId, String exception, @Nullable String message, long index) implements Packet {}
 
-    /** Reports that the queried state machine has halted at an index on the sender. Needs protocol level 2. */
+    /** Reports that the queried state machine has halted at an index on the sender. */
     record QueryHalted(long requestId, long index, String detail) implements Packet {}
 
     // Joining and reconfiguration
@@ -337,8 +336,7 @@ public sealed interface Packet {
      * @param isReplica whether it joins as a non-voting read replica
      * @param replaced the member that it replaces because that member's disk is lost, or null
      * @param highestLevel the highest protocol level that the server supports
-     * @param machines the state machines that the server has registered, or null if they are not stated. Needs protocol
-     *     level 2
+     * @param machines the state machines that the server has registered, or null if they are not stated
      */
     record Join(
             long requestId,
@@ -373,14 +371,13 @@ public sealed interface Packet {
     // State machines
 
     /**
-     * States the sender's state machines. A member sends it first on each connection that it opens to another. Needs
-     * protocol level 2.
+     * States the sender's state machines. A member sends it first on each connection that it opens to another.
      */
     record Registered(List<MachineRef> machines) implements Packet {}
 
     /**
      * Checksums of a state machine's command results, for another member to compare with its own. Has no response.
-     * Needs protocol level 2.
+     * .
      *
      * @param instance identifies the sender's instance of the state machine. The sums start at 0 with each instance
      * @param isFromStart whether the checkpoints begin at the instance's first command, rather than after those sent
@@ -401,23 +398,22 @@ public sealed interface Packet {
 
     /**
      * Skips the entry at which a state machine has halted. Safe to retry. Answered by {@link Done} or {@link Refused}.
-     * Needs protocol level 2.
+     * .
      */
     record Skip(long requestId, long index) implements Packet {}
 
-    /** Like {@link Skip}, but also if a restarted member may have applied the entry. Needs protocol level 4. */
+    /** Like {@link Skip}, but also if a restarted member may have applied the entry. */
     record ForceSkip(long requestId, long index) implements Packet {}
 
-    /** Like {@link Skip}, but postpones the deadline that has failed at the entry. Needs protocol level 4. */
+    /** Like {@link Skip}, but postpones the deadline that has failed at the entry. */
     record PostponeDeadline(long requestId, long index, long delayMs) implements Packet {}
 
-    /** Retires a state machine. Safe to retry. Answered by {@link Done} or {@link Refused}. Needs protocol level 2. */
+    /** Retires a state machine. Safe to retry. Answered by {@link Done} or {@link Refused}. */
     record Retire(long requestId, String machine, boolean forwarded) implements Packet {}
 
     /**
      * Settles an alarm: replaces a member's state, gives up an old cluster, or dismisses. Safe to retry. Answered by
-     * {@link Done} or {@link Refused}. It needs no protocol level, because an alarm must also be settled in a cluster
-     * that is held at an old one. The sender first checks in the receiver's status that it supports the request.
+     * {@link Done} or {@link Refused}.
      *
      * @param replaced the member whose state is wrong; null for the other two operations
      * @param givesUpOld whether to give up the clusters from which the receiver's cluster was recovered
@@ -426,7 +422,7 @@ public sealed interface Packet {
     record SettleAlarm(long requestId, @Nullable MemberId replaced, boolean givesUpOld, boolean forwarded)
             implements Packet {}
 
-    /** Confirms that a request has taken effect. Needs protocol level 2. */
+    /** Confirms that a request has taken effect. */
     record Done(long requestId) implements Packet {}
 
     // Leaving and leadership transfer
@@ -489,14 +485,6 @@ public sealed interface Packet {
         /** Returns a copy that answers another request. */
         public StatusReply withRequestId(long id) {
             return with(id, machines);
-        }
-
-        /** Returns a copy for a receiver at protocol level 1, without the status of each state machine. */
-        public StatusReply withoutMachineDetails() {
-            MachinesStatus all = machines;
-            return with(
-                    requestId,
-                    all == null ? null : new MachinesStatus(all.appliedIndex(), all.haltedIndex(), all.trouble()));
         }
 
         /** Returns a copy with another status of the state machines. */
@@ -569,7 +557,7 @@ public sealed interface Packet {
      * @param appliedIndex the index up to which they have applied the log
      * @param haltedIndex the entry that could not be applied, or 0
      * @param trouble why it could not be applied; empty if there is no such entry
-     * @param details the status of each state machine. Needs protocol level 2, unless it is empty
+     * @param details the status of each state machine, unless it is empty
      */
     record MachinesStatus(long appliedIndex, long haltedIndex, String trouble, List<MachineStatus> details) {
         /** Creates a status without details. */
@@ -584,8 +572,8 @@ public sealed interface Packet {
      * @param state {@code running}, {@code pending}, {@code halted} or {@code retired}
      * @param haltedIndex the entry that it could not apply, or 0
      * @param trouble why it could not apply that entry; empty if there is no such entry
-     * @param activeVersion the committed version. Needs protocol level 4 unless it is 0
-     * @param awaited the members that hold back the sender's version. Needs protocol level 4 unless it is empty
+     * @param activeVersion the committed version unless it is 0
+     * @param awaited the members that hold back the sender's version unless it is empty
      */
     record MachineStatus(
             MachineRef machine,
@@ -679,7 +667,7 @@ public sealed interface Packet {
 
     /**
      * Opens the current snapshot for a client, until the connection closes or opens another. Answered by
-     * {@link ExportOpened} or {@link Refused}. Needs protocol level 2.
+     * {@link ExportOpened} or {@link Refused}.
      *
      * @param forBackup whether the client needs the whole content, and the member must keep the log after it. If false,
      *     the content starts at the application's events
@@ -703,13 +691,12 @@ public sealed interface Packet {
 
     /**
      * Requests committed entries for a backup, and makes the member keep its log from the first of them on. Answered by
-     * one {@link TailEntries}, which may end early, or by {@link Compacted} or {@link Refused}. Needs protocol level 2.
+     * one {@link TailEntries}, which may end early, or by {@link Compacted} or {@link Refused}.
      */
     record ExportEntries(long requestId, long fromIndex, long toIndex) implements Packet {}
 
     /**
-     * Ends a {@link Tail}, or answers {@link ExportEntries}, because the next entry was compacted. At protocol level 1
-     * it is sent as {@link Refused}.
+     * Ends a {@link Tail}, or answers {@link ExportEntries}, because the next entry was compacted.
      */
     record Compacted(long requestId, long snapshotIndex, String detail, long firstIndex) implements Packet {
         /** For a log whose first available index follows the snapshot. */
@@ -719,8 +706,7 @@ public sealed interface Packet {
     }
 
     /**
-     * Asks the receiver to compact its own log. Answered by {@link CompactReply} or {@link Refused}. Needs protocol
-     * level 2.
+     * Asks the receiver to compact its own log. Answered by {@link CompactReply} or {@link Refused}.
      *
      * @param upTo the last index of a raw log that may be deleted; 0 for a log with state machines
      */

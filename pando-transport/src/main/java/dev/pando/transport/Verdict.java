@@ -40,46 +40,6 @@ public sealed interface Verdict {
             int maxAppendBytes,
             Optional<Boolean> expectsPolicy)
             implements Verdict {
-        /** Creates a welcome that allows appends of any size that the connection carries. */
-        public Welcome(
-                int level,
-                ClusterId cluster,
-                MemberId member,
-                int maxEntryBytes,
-                long incarnation,
-                int priority,
-                int electionTimeoutMs,
-                Descent descent) {
-            this(
-                    level,
-                    cluster,
-                    member,
-                    maxEntryBytes,
-                    incarnation,
-                    priority,
-                    electionTimeoutMs,
-                    descent,
-                    maxEntryBytes,
-                    /* expectsPolicy= */ Optional.empty());
-        }
-
-        /** Creates the welcome of a member whose cluster was not created by a recovery. */
-        public Welcome(
-                int level,
-                ClusterId cluster,
-                MemberId member,
-                int maxEntryBytes,
-                long incarnation,
-                int priority,
-                int electionTimeoutMs) {
-            this(level, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs, Descent.NONE);
-        }
-
-        /** Creates a welcome that does not state the election timeout. */
-        public Welcome(
-                int level, ClusterId cluster, MemberId member, int maxEntryBytes, long incarnation, int priority) {
-            this(level, cluster, member, maxEntryBytes, incarnation, priority, 0);
-        }
 
         /** Returns a copy with the agreed protocol level. */
         public Welcome atLevel(int agreed) {
@@ -125,15 +85,13 @@ public sealed interface Verdict {
         /** The host has no replica of the group. */
         UNKNOWN_GROUP,
         /**
-         * A recovery has replaced the connecting side's cluster by the member's. Older versions read this code as
-         * {@link #OTHER_CLUSTER}.
+         * A recovery has replaced the connecting side's cluster by the member's.
          *
          * @since 0.4
          */
         SUPERSEDED,
         /**
-         * The access policy has withdrawn the connecting side's credential. Older versions read this code as
-         * {@link #CERTIFICATE}.
+         * The access policy has withdrawn the connecting side's credential.
          *
          * @since 0.4
          */

@@ -163,22 +163,6 @@ final class DivergenceMutants {
                             "!text.isValid() || result.isFloat(text.position())",
                             "!text.isValid()")),
             Mutant.of(
-                            "results-of-older-versions-are-judged",
-                            "Results are compared with those of an older Pando, whose codec is unknown.",
-                            RAFT.edit(
-                                    "runtime/divergence/PeerComparison",
-                                    "own.kind() == Kind.RECIPE || isOlderWithLongs",
-                                    "true"))
-                    .ruleTestsAlone("The simulator runs no older Pando."),
-            Mutant.of(
-                            "results-are-shown-to-older-versions",
-                            "An older Pando receives checksums that it judges by other rules.",
-                            RAFT.edit(
-                                    "runtime/divergence/ChecksumReport",
-                                    "isHidden ? machine + SUFFIX : machine",
-                                    "machine"))
-                    .ruleTestsAlone("The simulator runs no older Pando."),
-            Mutant.of(
                     "results-of-another-release-cannot-outvote",
                     "Members of another release outvote a faulty one only if they started at the same index.",
                     RAFT.edit("runtime/divergence/PeerComparison", "totalFieldDifference += inFields;", "")));

@@ -69,12 +69,12 @@ final class EvaluationMutants {
                             "MachineKinds.isTransactional(entry.kind())",
                             "evaluated.contains(machine)")),
             Mutant.of(
-                    "evaluation-below-level-five",
-                    "Effects enter a log that older members read.",
+                    "evaluation-below-the-baseline",
+                    "Commands and effects enter a log that is below the baseline protocol level.",
                     RAFT.edit(
-                            "runtime/catalog/EvaluatedMachines",
-                            "node.configuration().level() >= FeatureLevel.EFFECTS",
-                            "true")),
+                            "runtime/catalog/CommandValidator",
+                            "node.configuration().level() < node.config().levelForWrites()",
+                            "false")),
             Mutant.of(
                     "evaluation-backlog-delays-a-members-renewal",
                     "A member numbers all its commands at once.",

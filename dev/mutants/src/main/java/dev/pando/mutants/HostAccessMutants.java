@@ -12,11 +12,6 @@ final class HostAccessMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
-                            "access-older-client-gets-a-filtered-listing",
-                            "A client that cannot recognize a filtered listing receives one.",
-                            RAFT.edit("host/runtime/AdminChannel", "if (!knowsDenials)", "if (false)"))
-                    .ruleTestsAlone(NOT_SIMULATED),
-            Mutant.of(
                             "access-retried-operation-counts-as-not-done",
                             "An operation that took effect is reported as denied, because its retry was.",
                             RAFT.edit("client/hosts/HostCall", "isOperation() && attempts > 1", "false"))

@@ -284,7 +284,7 @@ final class MembershipMutants {
                     "l1-moved-members-hear-of-nothing",
                     "A member that has moved receives no messages until its new address is recorded.",
                     RAFT.edit("runtime/peer/PeerConnections", """
-                            if (isOpen(message.to()) && carries(message.to(), packet)) {
+                            if (isOpen(message.to())) {
                                 send(message.to(), packet);
                             } else if (supportsClusterLevel(message.to())) {
                                 sendInbound(message.to(), packet);

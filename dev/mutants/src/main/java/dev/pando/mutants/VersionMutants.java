@@ -20,12 +20,15 @@ final class VersionMutants {
                     "The leader assumes that all members support its own protocol levels.",
                     RAFT.edit(
                             "runtime/peer/ProtocolLevelManager",
-                            "common = Math.min(common, peers.level(follower.member()));",
+                            "supported = Math.min(supported, isResponsive ? peers.level(follower.member()) : ProtocolLevel.BASELINE);",
                             "")),
             Mutant.of(
                     "l4-older-versions-are-let-in",
                     "A cluster admits members that do not support its protocol level.",
-                    RAFT.edit("runtime/peer/ProtocolLevelManager", "        return current;", "        return 1;"),
+                    RAFT.edit(
+                            "runtime/peer/ProtocolLevelManager",
+                            "public int current() {\n        return current;",
+                            "public int current() {\n        return 1;"),
                     RAFT.edit("runtime/peer/PeerConnections", "return node.configuration().level();", "return 1;")),
             Mutant.of(
                     "l4-older-version-goes-on-with-a-newer-log",

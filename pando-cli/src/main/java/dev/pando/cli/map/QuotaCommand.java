@@ -32,9 +32,8 @@ import picocli.CommandLine.Parameters;
         name = "quota",
         description = {
             "Shows or changes the size limit of a map, a lock table or a queue.",
-            "The size estimates heap use. Past the limit, a write that adds to it exits with 10. A"
-                    + " change needs protocol level 3, so the cluster cannot return to Pando 0.2 afterwards."
-                    + " With an access file, it needs the role admin on everything.",
+            "The size estimates heap use. Past the limit, a write that adds to it exits with 10."
+                    + " With an access file, a change needs the role admin on everything.",
             "With --json: bytes, quotaBytes (null for no limit) and default; for each shard also group."
         })
 public final class QuotaCommand extends MapCommand {

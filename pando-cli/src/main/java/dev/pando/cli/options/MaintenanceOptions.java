@@ -9,9 +9,10 @@ final class MaintenanceOptions {
     @Option(
             names = "--max-protocol-level",
             paramLabel = "N",
-            description = "Cap the cluster's protocol level at N so that members can be downgraded. Setting"
-                    + " it on one member before the last is upgraded is enough. Default: the level rises"
-                    + " once all members support the next.")
+            description =
+                    "Cap the cluster's protocol level at N, at least 6, so that members can be downgraded. Setting"
+                            + " it on one member before the last is upgraded is enough. Default: the level rises"
+                            + " once all members support the next.")
     private @Nullable Integer maxProtocolLevel;
 
     @Option(

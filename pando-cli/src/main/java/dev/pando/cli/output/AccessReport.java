@@ -119,6 +119,6 @@ public final class AccessReport {
         if (addressesByPolicy.size() == 1) {
             return addressesByPolicy.keySet().iterator().next();
         }
-        return "the policies differ; run 0.4 or later with the same --access-file on every server";
+        return "the policies differ; use the same --access-file on every server";
     }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "Discards the state of a member's state machines, and copies the leader's. This settles the alarms about"
                     + " that member. Remove the cause of the divergence first. Waits until the copy"
                     + " is complete, however"
-                    + " long that takes. The member and the one at --via need release 0.5 or later.",
+                    + " long that takes. ",
             "With --json: one object with member (the id), address and replaced (true or false)."
         })
 public final class ReplaceStateCommand extends RemoteCommand {

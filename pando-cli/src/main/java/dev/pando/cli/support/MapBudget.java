@@ -80,7 +80,7 @@ record MapBudget(long limitBytes, long totalBytes, int maps, long shareBytes, lo
 
     private boolean needsWholeBudgetAsQuota(Usage map) {
         if (map.quotaBytes() == Usage.UNLIMITED) {
-            // A cluster that has stored a quota cannot roll back to Pando 0.2, so a small map gets none.
+            // A small map is far from any quota, so it gets none yet.
             long smallMapBytes = limitBytes / 32;
             return map.bytes() > smallMapBytes;
         }

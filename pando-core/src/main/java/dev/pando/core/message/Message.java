@@ -66,19 +66,6 @@ public sealed interface Message {
             boolean leaseFree)
             implements Message {
 
-        /** Creates a request whose response may grant the leader a lease. */
-        public AppendRequest(
-                MemberId from,
-                MemberId to,
-                long term,
-                long previousIndex,
-                long previousTerm,
-                List<LogEntry> entries,
-                long commitIndex,
-                long round) {
-            this(from, to, term, previousIndex, previousTerm, entries, commitIndex, round, false);
-        }
-
         /** Returns the index up to which the receiver's log matches once it accepts this request. */
         public long lastIndex() {
             return previousIndex + entries.size();

@@ -145,7 +145,6 @@ final class LogEndpoints {
     }
 
     private void read(Exchange exchange) {
-        ids.refresh();
         Optional<LogEventIds.Position> seen = Resumption.lastEventId(exchange).map(ids::parse);
         if (seen.isEmpty() || seen.get().isOwn() || seen.get().index() <= log.committed()) {
             read(exchange, seen);

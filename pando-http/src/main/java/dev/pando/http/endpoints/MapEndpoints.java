@@ -119,7 +119,6 @@ public final class MapEndpoints {
 
     /** Watches a key. Its current value is sent first, unless the client is known to have it. */
     private void watchKey(Exchange exchange, String key) {
-        ids.refresh();
         long known = Resumption.lastEventId(exchange)
                 .map(ids::parse)
                 .filter(LogEventIds.Position::isOwn) // another cluster may have the same version with another value

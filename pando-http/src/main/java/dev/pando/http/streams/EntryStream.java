@@ -234,7 +234,7 @@ public final class EntryStream implements StreamingResponse.Source {
                 }
                 format.write(buffer, entry.index(), json);
                 if (format == Format.EVENTS) {
-                    buffer.writeBytes(ids.after(entry.index()));
+                    buffer.writeBytes(ids.checkpoint(entry.index()));
                 }
                 next = entry.index() + 1;
                 if (next <= until && buffer.size() < ReadBudget.CHUNK_BYTES) {

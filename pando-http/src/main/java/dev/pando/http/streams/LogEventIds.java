@@ -1,7 +1,6 @@
 package dev.pando.http.streams;
 
 import dev.pando.Member;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.Format;
 import dev.pando.http.request.Resumption;
@@ -13,25 +12,14 @@ import dev.pando.http.request.Resumption;
  */
 public final class LogEventIds {
     private static final int CLUSTER_DIGITS = 8;
-    private static final byte[] NOTHING = {};
 
-    private final Member member;
     private final String suffix;
-    private volatile boolean namesCluster;
 
     /** @param isOwn whether the id names this cluster; otherwise it is a bare index, which may come from anywhere */
     public record Position(long index, boolean isOwn) {}
 
     public LogEventIds(Member member) {
-        this.member = member;
         this.suffix = "@" + member.status().cluster().toString().substring(0, CLUSTER_DIGITS);
-    }
-
-    /** Checks whether the protocol level has risen. Called for each new stream. */
-    public void refresh() {
-        if (!namesCluster && member.committedProtocolLevel() >= FeatureLevel.CLUSTER_EVENT_IDS) {
-            namesCluster = true;
-        }
     }
 
     /** @throws ProblemException if the id is not a position in this cluster's log */
@@ -44,13 +32,8 @@ public final class LogEventIds {
         return new Position(index, isOwn);
     }
 
-    /** Returns the checkpoint for a position that the client has received no event for. */
+    /** Returns the checkpoint to send after the event with this index, or for a position that has no event. */
     byte[] checkpoint(long index) {
-        return Format.checkpoint(namesCluster ? index + suffix : Long.toString(index));
-    }
-
-    /** Returns the bytes to send after the event with this index. */
-    byte[] after(long index) {
-        return namesCluster ? checkpoint(index) : NOTHING;
+        return Format.checkpoint(index + suffix);
     }
 }

@@ -210,7 +210,7 @@ public final class MapWatcher implements StreamingResponse.Source {
 
             writeCheckpoint(out);
         } else {
-            out.writeBytes(ids.after(change.version()));
+            out.writeBytes(ids.checkpoint(change.version()));
         }
     }
 

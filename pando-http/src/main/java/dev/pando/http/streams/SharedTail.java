@@ -105,7 +105,7 @@ public final class SharedTail {
             byte[] json = EntryJson.of(entry);
             synchronized (SharedTail.this) {
                 if (isCurrent(this)) {
-                    lines.add(json, ids.after(entry.index()));
+                    lines.add(json, ids.checkpoint(entry.index()));
                 }
             }
         }

@@ -21,7 +21,7 @@ class CompactionEndpointTest {
 
     @Test
     void aRawLogIsCompactedUpToAnIndexAndReadFromTheFirstAvailableEntry() {
-        try (DurableServer server = new DurableServer(dir.resolve("data"), false, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("data"), false)) {
             Client client = server.client;
             long upTo = server.member.log().append(new byte[1]).index();
             assertThat(client.postJson("/compaction", "{}").status()).isEqualTo(409);
@@ -48,7 +48,7 @@ class CompactionEndpointTest {
 
     @Test
     void aMapIsCompactedWithoutAnIndexAndKeepsItsKeys() {
-        try (DurableServer server = new DurableServer(dir.resolve("data"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("data"), true)) {
             server.client.send("PUT", "/map/k", "v");
             long head = server.member.log().head();
             assertThat(server.client.postJson("/compaction", "{\"upTo\": 1}").status())
@@ -58,7 +58,7 @@ class CompactionEndpointTest {
             assertThat(result.get("snapshotIndex").asLong()).isGreaterThanOrEqualTo(head);
             assertThat(result.get("firstIndex").asLong()).isGreaterThan(head);
         }
-        try (DurableServer server = new DurableServer(dir.resolve("data"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("data"), true)) {
             assertThat(server.client.get("/map/k").text()).isEqualTo("v");
         }
     }

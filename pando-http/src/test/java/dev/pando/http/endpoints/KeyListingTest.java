@@ -118,23 +118,14 @@ class KeyListingTest {
         }
     }
 
-    @Test
-    void listingWorksAtProtocolLevelOne(@TempDir Path dir) {
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 1)) {
-            server.client.send("PUT", "/map/k", "v");
-
-            assertThat(page(server.client, "")).isEqualTo("[k] more=false");
-        }
-    }
-
     /** A map that was restored from a snapshot does not know its version until it applies a command. */
     @Test
     void listingAfterARestartFromASnapshotWritesNothing(@TempDir Path dir) {
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             server.client.send("PUT", "/map/k", "v");
             server.member.compactAsync().join();
         }
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             assertThat(server.client.get("/map/k").text()).isEqualTo("v"); // waits for the new term's first entry
 
             assertThat(page(server.client, "")).isEqualTo("[k] more=false");

@@ -74,11 +74,11 @@ class ReusedKeyTest {
     void appendsAreComparedAfterARestartUntilTheyAreCompacted() {
         String key;
         JsonNode first;
-        try (DurableServer server = new DurableServer(dir.resolve("a"), false, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), false)) {
             key = open(server.client) + "/1";
             first = append(server.client, key, "a").json();
         }
-        try (DurableServer server = new DurableServer(dir.resolve("a"), false, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), false)) {
             assertReused(append(server.client, key, "x"));
             assertThat(append(server.client, key, "a").json()).isEqualTo(first);
             server.compact();
@@ -119,32 +119,13 @@ class ReusedKeyTest {
     void mapWritesAreComparedAfterCompactionAndARestart() {
         String key;
         JsonNode first;
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             key = open(server.client) + "/1";
             first = server.client.send("PUT", "/map/k", "1", KEY, key).json();
             server.compact();
         }
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             assertOnlyTheFirstWriteMatches(server.client, key, first);
-        }
-    }
-
-    @Test
-    void mapWritesOfProtocolLevelOneAreComparedAcrossAnUpgradeUntilTheyAreCompacted() {
-        String key;
-        JsonNode first;
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 1)) {
-            key = open(server.client) + "/1";
-            first = server.client.send("PUT", "/map/k", "1", KEY, key).json();
-            assertOnlyTheFirstWriteMatches(server.client, key, first);
-        }
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
-            while (server.member.committedProtocolLevel() < 2) {
-                server.member.sync().barrier();
-            }
-            assertOnlyTheFirstWriteMatches(server.client, key, first);
-            server.compact();
-            assertUnknown(server.client.send("PUT", "/map/other", "1", KEY, key));
         }
     }
 }

@@ -184,29 +184,14 @@ class TransactionTest {
     void aRetryIsRecognizedAfterCompactionAndARestart(@TempDir Path dir) {
         String key;
         JsonNode first;
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             key = openSession(server.client) + "/1";
             first = commit(server.client, deletes(1), KEY, key).json();
             server.compact();
         }
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             assertThat(commit(server.client, deletes(1), KEY, key).json()).isEqualTo(first);
             assertThat(commit(server.client, deletes(2), KEY, key).status()).isEqualTo(422);
-        }
-    }
-
-    @Test
-    void atProtocolLevelOneTheProblemNamesTheLevelAndTheNumberStaysUnused(@TempDir Path dir) {
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 1)) {
-            String key = openSession(server.client) + "/1";
-
-            assertThat(List.of(commit(server.client, deletes(1)), commit(server.client, deletes(1), KEY, key)))
-                    .allSatisfy(response -> {
-                        assertThat(outcome(response)).isEqualTo("409 /problems/not-done");
-                        assertThat(response.json().get("detail").asText()).contains("protocol level 2");
-                    });
-            assertThat(server.client.send("PUT", "/map/k", "v", KEY, key).status())
-                    .isEqualTo(200);
         }
     }
 

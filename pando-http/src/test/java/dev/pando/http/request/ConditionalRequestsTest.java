@@ -2,12 +2,8 @@ package dev.pando.http.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.Member;
-import dev.pando.Raft;
 import dev.pando.http.Client;
-import dev.pando.http.HttpServer;
 import dev.pando.http.ServedCluster;
-import dev.pando.http.ServedMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,20 +95,5 @@ class ConditionalRequestsTest {
                 .toList();
         assertThat(writers.stream().map(CompletableFuture::join).sorted())
                 .containsExactly(200, 412, 412, 412, 412, 412, 412, 412);
-    }
-
-    @Test
-    void atProtocolLevelOneOnlyConditionsThatOlderMembersUnderstandReachTheLog() {
-        ServedMap map = new ServedMap("settings");
-        try (Member member = map.register(Raft.options().ephemeral().maxProtocolLevel(1))
-                        .start(":0");
-                HttpServer server = HttpServer.options().map(map).start(member, ":0")) {
-            Client held = new Client(server);
-            String tag = held.send("PUT", "/map/k", "v").header("ETag");
-            assertThat(List.of("*", "\"1\", " + tag, "W/\"x\"", "\"x\", " + tag))
-                    .extracting(value ->
-                            held.send("PUT", "/map/k", "w", "If-Match", value).status())
-                    .containsExactly(409, 409, 412, 200);
-        }
     }
 }

@@ -106,13 +106,13 @@ class ResumptionTest {
     @Test
     void afterARestartOnlyStreamsOfReplicatedPositionsResume() {
         Map<String, String> ids = new TreeMap<>();
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             server.client.send("PUT", "/map/k", "1");
             List.of("/log", "/map", "/events").forEach(path -> ids.put(path, firstId(server.client, path)));
             ids.put("/map/k", idAfterEvent(server.client, "/map/k"));
             server.client.send("DELETE", "/map/k", "");
         }
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2);
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true);
                 Client.Stream log = server.client.follow("/log", ID, ids.get("/log"));
                 Client.Stream key = server.client.follow("/map/k", ID, ids.get("/map/k"))) {
             assertThat(ids.get("/log")).startsWith((Long.parseLong(log.next().id()) - 1) + "@");
@@ -122,17 +122,8 @@ class ResumptionTest {
             server.compact();
         }
         // A running server may still have the compacted entries in its buffer.
-        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true)) {
             assertCannotResume(server.client, "/log", ids.get("/log"), Problem.COMPACTED);
-        }
-    }
-
-    @Test
-    void atProtocolLevelOneIdsStayNumbersThatOlderMembersAccept() {
-        try (DurableServer server = new DurableServer(dir.resolve("a"), false, 1)) {
-            server.member.log().append(new byte[1]);
-            assertThat(firstId(server.client, "/log")).matches("[0-9]+");
-            assertThat(idAfterEvent(server.client, "/log?from=1")).isEqualTo("2");
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.pando.client.append;
 
 import dev.pando.client.connection.FailoverConnection;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -87,22 +86,14 @@ final class AppendSession {
     }
 
     void sendTimeouts(Packet.Append.Timeouts timeouts) {
-        if (isOpen() && supports(FeatureLevel.CALL_TIMEOUTS)) {
+        if (isOpen()) {
             link.send(new Packet.Append(id, openedIndex, 0, false, 0, List.of(), null, timeouts));
         }
     }
 
     /** Asks the cluster once to end the session. Returns false if no request was sent. */
     boolean sendClose() {
-        return isOpen()
-                && supports(FeatureLevel.SESSION_CLOSE)
-                && link.send(new Packet.CloseSession(id, openedIndex, false));
-    }
-
-    /** Returns whether the member that was connected last supports a {@link FeatureLevel}. */
-    boolean supports(int featureLevel) {
-        FailoverConnection.Peer peer = link.peer();
-        return peer != null && peer.level() >= featureLevel;
+        return isOpen() && link.send(new Packet.CloseSession(id, openedIndex, false));
     }
 
     /** Ends the session, and runs the task after the response, the loss of the connection or a short timeout. */

@@ -6,9 +6,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.command.CallShedder;
-import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.internal.command.ResultChunks;
@@ -252,7 +250,7 @@ public final class ClientAppender {
                 settleIfOver();
                 return;
             }
-            if (!link.gather(atMembersLevel(packet))) {
+            if (!link.gather(packet)) {
                 pacer.backOff(QUEUE_FULL_RETRY_NANOS, this::proceed);
                 return;
             }
@@ -283,14 +281,6 @@ public final class ClientAppender {
     /** A service's command may be waiting for its turn, which the leader moves up only if it receives the renewal. */
     private boolean mayHoldUpRenewal() {
         return pacer.hasTimedOut() && services.mayHoldUpLock();
-    }
-
-    private Packet.Append atMembersLevel(Packet.Append packet) {
-        if (session.supports(FeatureLevel.MACHINE_TARGETS)) {
-            return session.supports(FeatureLevel.CALL_TIMEOUTS) ? packet : CallTimes.withoutTimeouts(packet);
-        }
-        return new Packet.Append(
-                packet.session(), packet.opened(), packet.firstSequence(), false, packet.machine(), packet.payloads());
     }
 
     public void received(Packet.SessionOpened opened) {
@@ -385,8 +375,7 @@ public final class ClientAppender {
     }
 
     /**
-     * Fails over from a member at protocol level 1, which halts all its state machines together. Backs off first, since
-     * all members may have halted.
+     * Fails over from a member that cannot apply commands. Backs off first, since that may hold for all members.
      */
     private void failOverAfterHalt(String why) {
         results.recordHalt(why);

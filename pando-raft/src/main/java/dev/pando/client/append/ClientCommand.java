@@ -1,7 +1,6 @@
 package dev.pando.client.append;
 
 import dev.pando.MachineType;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.command.CallTimes;
 import dev.pando.internal.command.CommandOutcome;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** A state machine command that a client is submitting, with the future of its result. */
 public final class ClientCommand<R> extends ClientAppend {
     private final Target<?, ?> target;
-    private final int requiredLevel;
     private final int requiredVersion;
     private final boolean isUrgent;
     private final int caller = (int) Thread.currentThread().threadId();
@@ -62,8 +60,6 @@ public final class ClientCommand<R> extends ClientAppend {
             Target<C, ?> target, C command, boolean isPrivate, Function<byte[], R> decoder, BlockingGuard guard) {
         super(Commands.encode(target.type, command), isPrivate);
         this.target = target;
-        // The leader decides on higher levels, because it raises them on demand.
-        this.requiredLevel = Math.min(target.type.commands().requiredProtocolLevel(command), ProtocolLevel.AUTOMATIC);
         this.requiredVersion = target.type.commands().requiredVersion(command);
         this.isUrgent = target.type.commands().isUrgent(command);
         this.decoder = decoder;
@@ -94,11 +90,6 @@ public final class ClientCommand<R> extends ClientAppend {
     @Override
     public int caller() {
         return caller;
-    }
-
-    /** The protocol level from which all members can decode the command. */
-    int requiredLevel() {
-        return requiredLevel;
     }
 
     /** The version of the state machine that introduced the command. */

@@ -1,13 +1,12 @@
 package dev.pando.client.append;
 
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.command.Commands;
 import dev.pando.transport.Packet;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The highest protocol level and state machine versions that a client has seen committed.
+ * The highest state machine versions that a client has seen committed.
  *
  * <p>During a rolling upgrade, a client may have commands that the cluster cannot apply yet. A leader with older code
  * cannot tell that a command is new, so the client checks it here before sending it. Runs on the client's event loop.
@@ -16,10 +15,7 @@ final class KnownVersions {
     /** The active version of each state machine, by name. */
     private final Map<String, Integer> versions = new TreeMap<>();
 
-    private int level = ProtocolLevel.LOWEST;
-
     void update(Packet.StatusReply status) {
-        level = Math.max(level, status.level());
         Packet.MachinesStatus machines = status.machines();
         if (machines != null) {
             for (var detail : machines.details()) {
@@ -29,15 +25,13 @@ final class KnownVersions {
     }
 
     boolean allows(ClientCommand<?> command) {
-        return command.requiredLevel() <= level && command.requiredVersion() <= versionFor(command);
+        return command.requiredVersion() <= versionFor(command);
     }
 
     /** Describes a command that is not {@linkplain #allows allowed}. */
     String whyNot(ClientCommand<?> command) {
         String machine = command.target().name();
-        return command.requiredLevel() > level
-                ? Commands.levelTooLow(machine, command.requiredLevel(), level)
-                : Commands.versionTooLow(machine, command.requiredVersion(), versionFor(command));
+        return Commands.versionTooLow(machine, command.requiredVersion(), versionFor(command));
     }
 
     private int versionFor(ClientCommand<?> command) {

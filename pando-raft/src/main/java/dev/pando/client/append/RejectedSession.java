@@ -158,7 +158,7 @@ final class RejectedSession {
     List<ClientAppend> settle(AppendCompleter completer, int maxEntryBytes) {
         ClientAppend invalid = window.get(offender);
         List<ClientAppend> appends = window.reset();
-        // A leader at protocol level 1 may reject a whole packet for one oversized payload, without saying which.
+        // The rejection of a packet with an oversized payload may name an earlier payload.
         boolean hasOversized = appends.stream().anyMatch(append -> append.payload().length > maxEntryBytes);
         List<ClientAppend> innocent = new ArrayList<>();
         boolean isInDoubt = true;

@@ -68,7 +68,7 @@ public final class KnownAddresses {
 
     private volatile boolean hasFoundHost;
 
-    /** The election timeout that a member stated last; 0 until then. Members of release 0.1 state none. */
+    /** The election timeout that a member stated last; 0 until then. */
     private volatile int electionTimeoutMs;
 
     /** The tasks that wait for the lookup in flight; empty if there is none. */

@@ -146,11 +146,10 @@ public final class FleetRepairs {
                 .thenCompose(done -> awaitUnfenced(name, cluster));
     }
 
-    /** Reads the directory. If all hosts support the ledger, waits for it, because a new fleet starts without one. */
+    /** Reads the directory. If all hosts respond, waits for the ledger, because a new fleet starts without one. */
     private CompletableFuture<Request.Directory> upgradedDirectory(Census census) {
         long startNanos = client.async.loop().nanoTime();
-        boolean mayUpgrade = census.failures().isEmpty()
-                && census.found().stream().allMatch(host -> host.details().supportsLedger());
+        boolean mayUpgrade = census.failures().isEmpty();
         return client.async.retry(
                 () -> readDirectory(census, mayUpgrade),
                 failure -> Hosts.isTransient(failure) && client.elapsed(startNanos) < client.timeoutNanos);
@@ -160,7 +159,8 @@ public final class FleetRepairs {
         HostInfo anchor = Formation.anchor(census).orElseThrow();
         return Surveyor.directory(census, anchor).thenApply(directory -> {
             if (requiresLedger && directory.ledger().isEmpty()) {
-                throw new NoLeaderException("The fleet has not reached protocol level 4 yet. Retry shortly.");
+                throw new NoLeaderException(
+                        "The fleet has not started its record of deletions and recoveries yet. Retry shortly.");
             }
             return directory;
         });
@@ -359,8 +359,6 @@ public final class FleetRepairs {
                     + " was rebuilt from this one, so it cannot be merged into it."
                     + " Nothing has changed. To continue with the rebuilt fleet, connect to that host and merge "
                     + own.address() + ".");
-        } else if (!other.details().supportsLedger() || !own.details().supportsLedger()) {
-            throw new NotDoneException(Ledger.REQUIRED);
         } else if (own.electionTimeoutMs() != other.electionTimeoutMs()) {
             throw new NotDoneException("The hosts of a fleet need the same election timeout, but " + own.address()
                     + " has " + own.electionTimeoutMs() + " ms and " + other.address() + " has "

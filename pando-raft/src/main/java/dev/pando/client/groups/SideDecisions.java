@@ -37,22 +37,14 @@ public final class SideDecisions {
         requireOneSide(given);
         given.forEach(SideDecisions::requireNotReplaced);
         List<HostInfo> side = sideOf(census, given);
-        List<HostInfo> declaring =
-                side.stream().filter(HostInfo::knowsDeclarations).toList();
-        if (declaring.isEmpty() && given.get(0).lineage().predecessors().isEmpty()) {
-            throw new NotDoneException("Giving up the old hosts needs Pando 0.5 or later on the new ones."
-                    + " Upgrade them first. Nothing has changed.");
-        }
         return confirmRebuild(census, given.get(0))
-                .thenCompose(done -> declare(census, declaring))
+                .thenCompose(done -> declare(census, side))
                 .thenApply(done -> side.stream().map(HostInfo::address).toList());
     }
 
-    /** Makes each host that supports it record that the other copies of its data are given up. */
+    /** Makes each host record that the other copies of its data are given up. */
     static CompletableFuture<List<Boolean>> declare(Census census, List<HostInfo> hosts) {
-        return Async.forAll(
-                hosts.stream().filter(HostInfo::knowsDeclarations).toList(),
-                host -> census.call(host, new Request.GiveUpOld(Objects.requireNonNull(host.id()))));
+        return Async.forAll(hosts, host -> census.call(host, new Request.GiveUpOld(Objects.requireNonNull(host.id()))));
     }
 
     /** Records in a rebuilt fleet's metadata that the old fleet is given up. */

@@ -15,7 +15,6 @@ import dev.pando.transport.HostPacket;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,11 +55,11 @@ final class HostCall<T> implements ConnectionHandler {
     }
 
     /**
-     * @param forOlderHost what to send instead to a host that does not support fleets; null if nothing can be
+     * @param ofSingleMember the result if the address belongs to a single-group member; null to fail then
      * @param convert turns the response into the result, or throws the exception that it reports
      */
     record Exchange<T>(
-            Kind kind, HostPacket request, @Nullable HostPacket forOlderHost, Function<Packet, T> convert) {}
+            Kind kind, HostPacket request, @Nullable T ofSingleMember, Function<Packet, T> convert) {}
 
     /** @param electionTimeoutMs the value that a host stated last, or 0; shared with other calls */
     HostCall(
@@ -124,13 +123,8 @@ final class HostCall<T> implements ConnectionHandler {
             }
             timeout.cancel();
         }
-        HostPacket request = welcome.cluster().equals(ClusterId.UNKNOWN) ? exchange.forOlderHost : exchange.request;
-        if (request == null) {
-            fail("it must be upgraded to support fleets");
-            return;
-        }
         sentTo = welcome;
-        if (!opened.send(0, request)) {
+        if (!opened.send(0, exchange.request)) {
             opened.close();
         }
     }
@@ -150,9 +144,9 @@ final class HostCall<T> implements ConnectionHandler {
     }
 
     private void onClosed(CloseReason reason) {
-        if (reason.refusal() == Verdict.Code.HOST && exchange.forOlderHost instanceof HostPacket.Locate) {
-            // A single-group member has no groups, so it must not keep one from being reported as unknown.
-            onResponse(new HostPacket.Located(ClusterId.UNKNOWN, false, List.of()));
+        if (reason.refusal() == Verdict.Code.HOST && exchange.ofSingleMember != null) {
+            release();
+            result.complete(exchange.ofSingleMember);
         } else if (reason.refusal() == Verdict.Code.HOST) {
             release();
             result.completeExceptionally(new NoLeaderException(

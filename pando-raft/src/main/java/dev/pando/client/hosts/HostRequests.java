@@ -5,7 +5,6 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.client.groups.HostAccess;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.RecordCodec;
-import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Ownership;
 import dev.pando.host.fleet.protocol.ReportedConflict;
 import dev.pando.host.fleet.protocol.Request;
@@ -17,6 +16,7 @@ import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Hello;
 import dev.pando.transport.HostPacket;
+import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class HostRequests implements HostAccess {
     /** The cluster id in the handshake of an admin channel that a host opens on a client's link. */
     public static final ClusterId FROM_HOST = new ClusterId(0, 2);
+
+    /** A single-group member has no groups, so it must not keep one from being reported as unknown. */
+    private static final Request.Location NO_REPLICA =
+            new Request.Location(new HostPacket.Located(ClusterId.UNKNOWN, false, List.of()), false, Optional.empty());
 
     private final Transport transport;
     private final Hello hello;
@@ -109,35 +113,22 @@ public final class HostRequests implements HostAccess {
         }));
     }
 
-    /** Translates the queries that hosts without support for fleets can answer too. */
     @Override
     public <T> CompletableFuture<T> call(String address, Request<T> request) {
-        HostPacket older = request instanceof Request.Find find
-                ? new HostPacket.Locate(find.group())
-                : request instanceof Request.Inspect inspect
-                        ? new HostPacket.ListReplicas(inspect.after())
-                        : request instanceof Request.Describe ? new HostPacket.ListReplicas("") : null;
+        HostCall.Kind kind = request instanceof Request.Query ? HostCall.Kind.QUERY : HostCall.Kind.ONCE;
         Class<T> type = request.responseType();
+        T ofSingleMember = request instanceof Request.Find ? type.cast(NO_REPLICA) : null;
+        HostPacket packet = new HostPacket.FleetMessage(request.encode());
         return send(
                 address,
-                new HostCall.Exchange<>(
-                        request instanceof Request.Query ? HostCall.Kind.QUERY : HostCall.Kind.ONCE,
-                        new HostPacket.FleetMessage(request.encode()),
-                        older,
-                        response -> {
-                            if (response instanceof HostPacket.FleetMessage message) {
-                                return new RecordCodec<>(type).decode(message.bytes());
-                            } else if (response instanceof HostPacket.Operated outcome) {
-                                return type.cast(check(address, outcome));
-                            } else if (response instanceof HostPacket.Located located) {
-                                return type.cast(new Request.Location(located, false, Optional.empty()));
-                            }
-                            HostPacket.ReplicaPage page = (HostPacket.ReplicaPage) response;
-                            return type.cast(
-                                    request instanceof Request.Describe
-                                            ? HostInfo.of(page)
-                                            : new Request.Inspection(page, Optional.empty()));
-                        }));
+                new HostCall.Exchange<>(kind, packet, ofSingleMember, response -> decode(address, response, type)));
+    }
+
+    private static <T> T decode(String address, Packet response, Class<T> type) {
+        if (response instanceof HostPacket.FleetMessage message) {
+            return new RecordCodec<>(type).decode(message.bytes());
+        }
+        return type.cast(check(address, (HostPacket.Operated) response));
     }
 
     @Override
@@ -155,7 +146,10 @@ public final class HostRequests implements HostAccess {
         return send(
                 address,
                 new HostCall.Exchange<>(
-                        kind, request, request, response -> check(address, (HostPacket.Operated) response)));
+                        kind,
+                        request,
+                        /* ofSingleMember= */ null,
+                        response -> check(address, (HostPacket.Operated) response)));
     }
 
     /** A host that is closing must not look like a closed client. */

@@ -6,7 +6,6 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Peer;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
@@ -63,7 +62,7 @@ public final class CompactRequest implements ConnectionHandler {
 
     @Override
     public void opened(Connection opened, Verdict.Welcome welcome) {
-        loop.execute(() -> send(opened, welcome.level()));
+        loop.execute(() -> send(opened));
     }
 
     @Override
@@ -80,13 +79,8 @@ public final class CompactRequest implements ConnectionHandler {
         loop.execute(() -> fail("The connection to member " + member + " failed (" + reason.detail() + ")."));
     }
 
-    private void send(Connection opened, int level) {
+    private void send(Connection opened) {
         if (result.isDone()) {
-            return;
-        }
-        if (level < FeatureLevel.COMPACTION_REQUESTS) {
-            finish(new NotDoneException("Member " + member + " is at protocol level 1, which cannot compact on request."
-                    + " Upgrade it, and raise or unset its maxProtocolLevel."));
             return;
         }
         timeout.cancel();

@@ -9,7 +9,6 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.call.Reads;
 import dev.pando.internal.command.QueryFailures;
@@ -52,7 +51,7 @@ final class PendingQueries {
      */
     private static final int CHECK_MS = 1000;
 
-    /** The longest wait at a member that can withdraw queries. Only one query at a time is then repeated. */
+    /** The longest wait at a member. Only one query at a time is repeated sooner. */
     private static final int LONG_WAIT_MS = 60_000;
 
     private final Request.Context context;
@@ -129,11 +128,6 @@ final class PendingQueries {
         return isTaken;
     }
 
-    private boolean hasLongWaits() {
-        FailoverConnection.Peer peer = connection.peer();
-        return peer != null && peer.level() >= FeatureLevel.LONG_WAITS;
-    }
-
     /** Ends the oldest long wait, and one more for each query that needs a place. */
     private void scheduleCheck() {
         if (!isCheckScheduled && !held.isEmpty()) {
@@ -165,8 +159,7 @@ final class PendingQueries {
         }
 
         boolean hasCapacity() {
-            return inFlight < (this == waits && hasLongWaits() ? MAX_LONG_WAITS : MAX_IN_FLIGHT)
-                    && inFlightBytes < maxBytes;
+            return inFlight < (this == waits ? MAX_LONG_WAITS : MAX_IN_FLIGHT) && inFlightBytes < maxBytes;
         }
 
         void fill() {
@@ -241,7 +234,7 @@ final class PendingQueries {
 
         @Override
         void send() {
-            send(hasLongWaits() ? LONG_WAIT_MS : CHECK_MS);
+            send(LONG_WAIT_MS);
         }
 
         /** A member that holds this query replaces it. */
@@ -266,15 +259,7 @@ final class PendingQueries {
                 failHalted(halt); // the failovers have come full circle, so the other members are unreachable
                 return;
             }
-            Packet.MachineRef target = peer.level() >= FeatureLevel.MACHINE_TARGETS
-                    ? new Packet.MachineRef(machine.name(), machine.kind())
-                    : null;
-            if (target == null && (call.isTyped() || call.isAwaited())) {
-                fail(new NotDoneException("The member at " + peer.address()
-                        + " supports only protocol level 1, which has no "
-                        + (call.isTyped() ? "separate query types" : "waiting queries") + ". Upgrade all members."));
-                return;
-            }
+            Packet.MachineRef target = new Packet.MachineRef(machine.name(), machine.kind());
             boolean isSent =
                     transmit(new Packet.Query(id, machine.id(), freshness, query, target, call.isTyped(), waitMs));
             if (!isSent) {
@@ -292,7 +277,7 @@ final class PendingQueries {
         void withdraw() {
             // A closed client leaves its waits at the member, which cleans up after them when the connection ends.
             boolean isAbandoned = isClosed && call.isAwaited();
-            if (isAtMember && !isAbandoned && hasLongWaits() && connection.isUp()) {
+            if (isAtMember && !isAbandoned && connection.isUp()) {
                 connection.send(new Packet.TailCancel(id));
             }
             remove();
@@ -373,7 +358,7 @@ final class PendingQueries {
             held.remove(this);
             lastError = " " + rejection.detail();
             if (rejection.code() == Refusal.Code.HALTED) {
-                onHalted(new MachineHaltedException(rejection.detail(), 0)); // protocol level 1 carries no index
+                onHalted(new MachineHaltedException(rejection.detail(), 0)); // a rejection carries no index
             } else if (rejection.code() == Refusal.Code.BUSY && waitMs() > 2 * CHECK_MS) {
                 loop.schedule(TimeUnit.MILLISECONDS.toNanos(CHECK_MS), this::sendIfPending); // thousands may be polling
             } else {

@@ -257,17 +257,10 @@ public final class PendingRequests {
         private final AdminRetryState state;
         private final CompletableFuture<@Nullable Void> result;
 
-        /** Whether an older member would close the connection on this request, so that its status must come first. */
-        private final boolean needsAlarmSupport;
-
-        /** Whether the status on the current connection has shown that support. */
-        private boolean hasAlarmSupport;
-
         AdminRequest(AdminOperation operation, CompletableFuture<@Nullable Void> result) {
             super(context, result::completeExceptionally);
             this.state = new AdminRetryState(operation);
             this.result = result;
-            this.needsAlarmSupport = operation.request().apply(id) instanceof Packet.SettleAlarm;
         }
 
         @Override
@@ -275,17 +268,8 @@ public final class PendingRequests {
             if (state.isAwaitingResponse()) {
                 return; // already sent on a connection that opened in the meantime
             }
-            if (needsAlarmSupport && !hasAlarmSupport) {
-                boolean unused = connection.send(new Packet.Status(id, /* forwarded= */ true));
-                return; // the response, or the next connection, continues the request
-            }
-            Packet request = state.nextAttempt(id);
-            FailoverConnection.Peer peer = connection.peer();
-            if (connection.isUp() && peer != null && peer.level() < AdminOperation.levelOf(request)) {
-                String why = "The member at " + peer.address() + " supports only protocol level " + peer.level()
-                        + ". Upgrade it, and raise or unset its maxProtocolLevel.";
-                onRejection(new Refusal(Refusal.Code.INVALID, null, why));
-            } else if (!connection.send(request)) {
+            boolean isSent = connection.send(state.nextAttempt(id));
+            if (!isSent) {
                 state.onSendFailed();
                 if (connection.isUp()) {
                     retryOrFail(null);
@@ -295,9 +279,7 @@ public final class PendingRequests {
 
         @Override
         void onResponse(Packet response) {
-            if (response instanceof Packet.StatusReply status) {
-                onStatus(status);
-            } else if (response instanceof Packet.Transferred transferred && transferred.leader() == null) {
+            if (response instanceof Packet.Transferred transferred && transferred.leader() == null) {
                 retryOrFail(state.onResponseLost("The member could not determine the outcome."));
             } else if (response instanceof Packet.Transferred
                     || response instanceof Packet.Reconfigured
@@ -307,20 +289,8 @@ public final class PendingRequests {
             }
         }
 
-        private void onStatus(Packet.StatusReply status) {
-            hasAlarmSupport = PeerReport.of(status).has(PeerReport.REPLACED_INDEX);
-            if (hasAlarmSupport) {
-                send();
-            } else {
-                String why = "Member " + status.self().brief()
-                        + " runs a release before 0.5. Connect to an upgraded member.";
-                onRejection(new Refusal(Refusal.Code.INVALID, null, why));
-            }
-        }
-
         @Override
         void onDisconnected() {
-            hasAlarmSupport = false;
             RaftException failure = state.onResponseLost("The connection was lost before the response arrived.");
             if (failure != null) {
                 fail(failure);

@@ -2,9 +2,6 @@ package dev.pando.client.tail;
 
 import dev.pando.AccessStatus;
 import dev.pando.Backup;
-import dev.pando.ClosedException;
-import dev.pando.CompactedException;
-import dev.pando.Listener;
 import dev.pando.NotDoneException;
 import dev.pando.Status;
 import dev.pando.backup.BackupWriter;
@@ -17,7 +14,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Writes a backup from a member's snapshot and the entries after it. Runs on the caller's thread. */
 public final class BackupDownload {
@@ -26,24 +22,16 @@ public final class BackupDownload {
     /**
      * @param status the cluster's, from just before the backup
      * @param last an index that is committed, and that the backup must cover
-     * @param wholeLog follows the log from index 1, which is all that a member at protocol level 1 can send
      */
-    public static Backup write(
-            OutputStream out, Status status, long last, ExportConnection export, Supplier<Listener> wholeLog)
-            throws IOException {
+    public static Backup write(OutputStream out, Status status, long last, ExportConnection export) throws IOException {
         ClusterId cluster = status.cluster();
         BackupWriter writer;
-        SnapshotPoint point = SnapshotPoint.NONE;
+        SnapshotPoint point;
         try {
             SnapshotDownload snapshot = SnapshotDownload.open(export, true);
-            if (snapshot == null) {
-                writer = new BackupWriter(out, cluster);
-                copyWholeLog(wholeLog, writer, last);
-            } else {
-                point = snapshot.snapshot().point();
-                writer = new BackupWriter(out, cluster, point, snapshot);
-                copyEntries(export, writer, last);
-            }
+            point = snapshot.snapshot().point();
+            writer = new BackupWriter(out, cluster, point, snapshot);
+            copyEntries(export, writer, last);
         } finally {
             export.close();
         }
@@ -78,18 +66,5 @@ public final class BackupDownload {
 
     private static CompletableFuture<Response> request(ExportConnection export, long from, long to) {
         return export.call(id -> new Packet.ExportEntries(id, from, to), 0);
-    }
-
-    private static void copyWholeLog(Supplier<Listener> wholeLog, BackupWriter writer, long last) throws IOException {
-        try (Listener entries = wholeLog.get()) {
-            while (writer.lastIndex() < last) {
-                writer.write(entries.next().encoded());
-            }
-        } catch (ClosedException | CompactedException e) {
-            throw new ClosedException(
-                    "The member is at protocol level 1, where a backup needs the whole log. To back up a compacted"
-                            + " log, upgrade the members and unset maxProtocolLevel. " + e.getMessage(),
-                    e);
-        }
     }
 }

@@ -8,7 +8,6 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
@@ -57,8 +56,7 @@ public final class ExportConnection implements FailoverConnection.Owner {
     private volatile @Nullable RaftException closed;
 
     /**
-     * @param packet the member's response; null if the member is at protocol level 1 and so was not asked, or if the
-     *     request needed a connection that is lost
+     * @param packet the member's response; null if the request needed a connection that is lost
      * @param connection the number of the connection in use
      */
     public record Response(@Nullable Packet packet, int connection, FailoverConnection.Peer peer) {}
@@ -81,8 +79,7 @@ public final class ExportConnection implements FailoverConnection.Owner {
     }
 
     /**
-     * Sends a request, again after each failover. The previous call must have completed. Only the first call is
-     * answered for a member at protocol level 1; later ones look for another member.
+     * Sends a request, again after each failover. The previous call must have completed.
      *
      * @param request builds the request from its id
      * @param only the number of the only connection that can serve the request, or 0 for any
@@ -174,11 +171,8 @@ public final class ExportConnection implements FailoverConnection.Owner {
         if (call == null || isSent || !connection.isUp()) {
             return;
         }
-        boolean isSupported = Objects.requireNonNull(connection.peer()).level() >= FeatureLevel.SNAPSHOT_EXPORT;
-        if ((call.connection() != 0 && call.connection() != connections) || (!isSupported && requestId == 0)) {
+        if (call.connection() != 0 && call.connection() != connections) {
             complete(call, null);
-        } else if (!isSupported) {
-            failOverLater("The member is at protocol level 1, which cannot send snapshots to clients.");
         } else if (connection.send(call.request().apply(++requestId))) {
             isSent = true;
         } else {

@@ -2,7 +2,6 @@ package dev.pando.client.tail;
 
 import dev.pando.ClosedException;
 import dev.pando.Listener;
-import dev.pando.NotDoneException;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.internal.call.BlockingGuard;
@@ -24,10 +23,6 @@ public record RemoteReplay(Optional<Snapshot> snapshot, Listener entries) implem
         Optional<Snapshot> snapshot = Optional.empty();
         try {
             SnapshotDownload download = SnapshotDownload.open(export, false);
-            if (download == null) {
-                throw new NotDoneException("The member is at protocol level 1, which cannot send snapshots to clients."
-                        + " Upgrade the members and unset maxProtocolLevel, or use tail().");
-            }
             long index = download.snapshot().point().index();
             Listener entries = tail.apply(index, download.address());
             if (index > 0) {

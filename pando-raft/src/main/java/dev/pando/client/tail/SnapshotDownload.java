@@ -43,12 +43,13 @@ public final class SnapshotDownload extends InputStream {
         this.isAtEnd = snapshot.point().index() == 0;
     }
 
-    /** Opens a member's current snapshot, which may be none. Returns null if the member is at protocol level 1. */
-    public static @Nullable SnapshotDownload open(ExportConnection export, boolean forBackup) {
+    /** Opens a member's current snapshot, which may be none.  */
+    public static SnapshotDownload open(ExportConnection export, boolean forBackup) {
         Response response = await(export.call(id -> new Packet.ExportOpen(id, forBackup), 0));
-        return response.packet() instanceof Packet.ExportOpened snapshot
-                ? new SnapshotDownload(export, forBackup, snapshot, response)
-                : null;
+        if (!(response.packet() instanceof Packet.ExportOpened snapshot)) {
+            throw new NotDoneException("The member at " + response.peer().address() + " did not open its snapshot.");
+        }
+        return new SnapshotDownload(export, forBackup, snapshot, response);
     }
 
     static Response await(CompletableFuture<Response> response) {

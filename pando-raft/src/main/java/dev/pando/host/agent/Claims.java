@@ -339,11 +339,10 @@ final class Claims {
                 && !hasUnknownRival(replica);
     }
 
-    /** Counts only this fleet's hosts from version 0.4, which send an extension. Older hosts never stop an orphan. */
+    /** Counts only this fleet's hosts, because no other host stops an orphan. */
     private static boolean isPredecessorRunning(String name, Metadata state, Survey survey) {
         List<String> fencing = survey.census().found().stream()
-                .filter(other -> other.extension().isPresent()
-                        && other.fleet().equals(state.lineage().id()))
+                .filter(other -> other.fleet().equals(state.lineage().id()))
                 .map(HostInfo::address)
                 .toList();
         return survey.reports(name).stream()

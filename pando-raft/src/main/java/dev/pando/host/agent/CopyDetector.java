@@ -10,7 +10,6 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
-import dev.pando.host.fleet.protocol.Provenance;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
 import dev.pando.internal.loop.Async;
@@ -117,7 +116,7 @@ final class CopyDetector {
     }
 
     private CompletableFuture<Void> introduceTo(HostInfo other) {
-        if (fencing.stopsMetadata() || other.details().isCopy() || !other.knowsDeclarations()) {
+        if (fencing.stopsMetadata() || other.details().isCopy()) {
             return completedFuture(null);
         }
         Hosts asClient = calls::callAsClient;
@@ -168,7 +167,7 @@ final class CopyDetector {
         if (twin.hasGivenUp(own)) {
             return fencing.fenceAsCopyOf(twin.address());
         }
-        boolean willTwinStop = twin.details().hasMoved() || (own.hasGivenUp(twin) && twin.knowsDeclarations());
+        boolean willTwinStop = twin.details().hasMoved() || own.hasGivenUp(twin);
         if (!willTwinStop) {
             raiseAboutMove(twin, own);
         }
@@ -340,8 +339,7 @@ final class CopyDetector {
             }
             List<ClusterId> givenUp = self.get().isInService() ? List.of() : List.of(fleet());
             declarations.giveUp(
-                    givenUp,
-                    twin.map(HostInfo::provenance).orElse(Provenance.NONE).givenUpAtMs());
+                    givenUp, twin.map(host -> host.provenance().givenUpAtMs()).orElse(0L));
             if (wasFenced) {
                 fencing.eraseFence();
             }

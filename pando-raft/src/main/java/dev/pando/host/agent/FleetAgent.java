@@ -11,7 +11,6 @@ import dev.pando.Status;
 import dev.pando.StorageFailedException;
 import dev.pando.access.HostCaller;
 import dev.pando.client.hosts.HostRequests;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.agent.LocalFleet.Attachment;
@@ -166,30 +165,23 @@ public final class FleetAgent implements Hosts {
     /** Returns the options of the metadata group's replica. */
     public RaftOptions metadataOptions() {
         long joinNanos = Math.max(MIN_JOIN_NANOS, JOIN_ELECTIONS * resources.electionNanos());
-        RaftOptions options = MetadataGroup.options(this::wake).joinTimeout(Duration.ofNanos(joinNanos));
-        int cap = local.highestLevel();
-        return options.maxProtocolLevel(Math.max(cap, FeatureLevel.FLEET_LEDGER - 1));
+        return MetadataGroup.options(this::wake)
+                .joinTimeout(Duration.ofNanos(joinNanos))
+                .maxProtocolLevel(local.highestLevel());
     }
 
     /**
-     * Returns the protocol level up to which a group's replicas can be placed on any host. Called by any thread.
-     *
-     * <p>The metadata group's own level proves that all hosts support level 4. That group's level rises no further,
-     * because a fleet without services could then not be rolled back. Above level 4, the result therefore follows from
-     * the levels that the connected hosts announce.
+     * Returns the protocol level up to which a group's replicas can be placed on any connected host. Called by any
+     * thread.
      */
     public int levelOfHosts() {
         Attachment current = local.attachment();
         if (current == null) {
-            return isStandalone() ? local.highestLevel() : ProtocolLevel.AUTOMATIC;
+            return isStandalone() ? local.highestLevel() : ProtocolLevel.BASELINE;
         }
-        LocalMember replica = current.replica();
-        if (replica.committedProtocolLevel() < FeatureLevel.MACHINE_VERSIONS) {
-            return ProtocolLevel.AUTOMATIC;
-        }
-        return replica.briefStatus().members().stream()
+        return current.replica().briefStatus().members().stream()
                 .mapToInt(Status.MemberStatus::protocolLevel)
-                .filter(level -> level >= FeatureLevel.MACHINE_VERSIONS)
+                .filter(level -> level >= ProtocolLevel.BASELINE) // the level of a disconnected host is unknown
                 .reduce(local.highestLevel(), Math::min);
     }
 

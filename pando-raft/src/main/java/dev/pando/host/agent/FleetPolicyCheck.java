@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.JoinException;
 import dev.pando.NotDoneException;
-import dev.pando.host.fleet.protocol.HostDetails;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.survey.Census;
@@ -53,9 +52,7 @@ record FleetPolicyCheck(FleetHost host, FleetHost.Resources resources, Hosts hos
     }
 
     private CompletableFuture<Void> checkFleetOf(HostInfo other) {
-        // A client of 0.3 passes on a host's description without the details.
-        boolean mayEnforce = enforces(other) || other.details().equals(HostDetails.NONE);
-        if (!isNeeded() || !mayEnforce) {
+        if (!isNeeded() || !enforces(other)) {
             return completedFuture(null);
         }
         return Census.take(hosts.within(async, TIMEOUT_NANOS), List.of(other.address()), other::sharesFleetWith)

@@ -94,11 +94,10 @@ final class HostDescriber {
         return List.copyOf(neighbours);
     }
 
-    /** Returns the part that hosts send from version 0.4. {@link HostDetails} explains each value. */
     private HostDetails details(CallerScope scope) {
         Origin origin = ownState().origin();
         return new HostDetails(
-                local.supportsLedger(),
+                /* supportsLedger= */ true,
                 ownState().index(),
                 isController(),
                 new Origin(origin.survivors(), origin.moved(), origin.isCopy()),
@@ -121,7 +120,6 @@ final class HostDescriber {
         return local.group().flatMap(MetadataGroup::controller).equals(Optional.of(resources.address()));
     }
 
-    /** Returns the part that hosts send from version 0.5. */
     private Provenance provenance() {
         List<Origin.Relocation> survivors = ownState().origin().relocations();
         return new Provenance(

@@ -2,7 +2,6 @@ package dev.pando.host.agent;
 
 import dev.pando.Fleet;
 import dev.pando.NoLeaderException;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.fleet.metadata.Lineage;
@@ -110,15 +109,6 @@ final class LocalFleet {
             return "";
         }
         return attached.group.controller().isEmpty() ? enrolment.whyIsolated() : roundProblem;
-    }
-
-    /**
-     * Returns false if the host's options cap the protocol level, to keep a rollback possible.
-     *
-     * <p>The <em>ledger</em> is the metadata's record of deletions and recoveries. It needs protocol level 4.
-     */
-    boolean supportsLedger() {
-        return highestLevel() >= FeatureLevel.FLEET_LEDGER;
     }
 
     /** Returns the highest protocol level that the host's options allow. Called by any thread. */

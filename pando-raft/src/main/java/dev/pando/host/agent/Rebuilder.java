@@ -96,10 +96,7 @@ record Rebuilder(Enrolment enrolment, Hosts hosts, boolean hasOwnQuorum) {
                 .toList();
         List<ClusterId> predecessors = Stream.concat(state.lineage().predecessors().stream(), Stream.of(fleet))
                 .toList();
-        boolean supportsLedger =
-                survivors.stream().allMatch(host -> host.details().supportsLedger());
-        Command inheritance =
-                supportsLedger ? new Command.Rebuild(originOf(fleet, state, survivors), state) : namesOf(state);
+        Command inheritance = new Command.Rebuild(originOf(fleet, state, survivors), state);
         return enrolment.bootstrap(state.lineage().isDeclared(), allHosts, predecessors, List.of(inheritance));
     }
 
@@ -115,19 +112,5 @@ record Rebuilder(Enrolment enrolment, Hosts hosts, boolean hasOwnQuorum) {
             relocations.add(new Origin.Relocation(fleet, Objects.requireNonNull(host.id()), formerAddress));
         }
         return new Origin(addresses, relocations, state.origin().isCopy());
-    }
-
-    /**
-     * Returns a command that hosts without a ledger can apply. It carries over only the owners of the names.
-     *
-     * <p>The <em>ledger</em>, the record of deletions and recoveries, needs protocol level 4. An <em>owner</em> is the
-     * cluster that serves under a name.
-     */
-    private static Command namesOf(Metadata state) {
-        List<Command.Sighting> owners = state.allGroups()
-                .filter(group -> !group.isOrphan())
-                .map(group -> new Command.Sighting(group, /* replica= */ null))
-                .toList();
-        return new Command.Report(/* host= */ "", owners);
     }
 }

@@ -110,9 +110,7 @@ final class Screening {
     }
 
     private boolean isLoading(HostInfo other) {
-        boolean reportsIndex = other.extension().isPresent(); // from version 0.4
-        boolean lacksMetadata =
-                reportsIndex && other.hasFleet() && other.details().metadataIndex() == 0;
+        boolean lacksMetadata = other.hasFleet() && other.details().metadataIndex() == 0;
         boolean mayNeverLoad =
                 other.details().hasMoved() || other.details().fence().isPresent();
         return lacksMetadata && !mayNeverLoad && !other.address().equals(resources.address());

@@ -1,11 +1,13 @@
 package dev.pando.host.mux;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Verdict;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,23 +49,25 @@ final class LinkHandshake {
 
     Hello hello() {
         return self == null
-                ? new Hello(FeatureLevel.HOST_LINKS, Hello.LEVEL, CLUSTER, null, null, 0, 0, 0)
+                ? new Hello(ProtocolLevel.BASELINE, Hello.LEVEL, CLUSTER, null, null, 0, 0, 0, "", Descent.NONE)
                 : new Hello(
-                        FeatureLevel.HOST_LINKS,
+                        ProtocolLevel.BASELINE,
                         Hello.LEVEL,
                         CLUSTER,
                         self.id(),
                         null,
                         0,
                         electionTimeoutMs,
-                        self.incarnation());
+                        self.incarnation(),
+                        "",
+                        Descent.NONE);
     }
 
     Verdict greet(Hello hello) {
         if (self == null || advertised.isEmpty()) {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The host is still starting. Retry shortly.");
         }
-        if (!hello.cluster().equals(CLUSTER) || hello.maxLevel() < FeatureLevel.HOST_LINKS) {
+        if (!hello.cluster().equals(CLUSTER)) {
             String remedy = hello.isOfMember()
                     ? "A single-group member cannot join a hosted group: start a host, and join the group from it."
                     : "Select a group, with group(name) in Java or --group in the CLI.";
@@ -85,7 +89,17 @@ final class LinkHandshake {
                     "All hosts must use the same election timeout. It is " + electionTimeoutMs + " ms on the host at "
                             + advertised + " and " + hello.electionTimeoutMs() + " ms on the connecting host.");
         }
-        return new Verdict.Welcome(Hello.LEVEL, CLUSTER, self.id(), 0, self.incarnation(), 0, electionTimeoutMs);
+        return new Verdict.Welcome(
+                Hello.LEVEL,
+                CLUSTER,
+                self.id(),
+                0,
+                self.incarnation(),
+                0,
+                electionTimeoutMs,
+                Descent.NONE,
+                0,
+                Optional.empty());
     }
 
     /** Returns the reason to give the channels that waited for a failed dial. */

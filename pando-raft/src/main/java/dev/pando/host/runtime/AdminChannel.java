@@ -1,7 +1,5 @@
 package dev.pando.host.runtime;
 
-import dev.pando.AccessDeniedException;
-import dev.pando.NotDoneException;
 import dev.pando.access.Caller;
 import dev.pando.access.HostCaller;
 import dev.pando.client.hosts.HostRequests;
@@ -14,16 +12,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The host's end of an admin channel, which carries one request and its response. It identifies the caller for
- * {@link AdminServer}, and adapts responses to older clients. Thread-safe.
- *
- * @param knowsDenials whether the client is new enough to understand denials and filtered listings
+ * {@link AdminServer}. Thread-safe.
  */
-record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenials) {
-    /** The first protocol level whose clients can recreate an {@link AccessDeniedException}. */
-    private static final int DENIALS_LEVEL = 4;
+record AdminChannel(Connection connection, HostCaller caller) {
 
     static AdminChannel of(HostResources host, Connection connection, Hello hello) {
-        return new AdminChannel(connection, callerOf(host, connection, hello), hello.maxLevel() >= DENIALS_LEVEL);
+        return new AdminChannel(connection, callerOf(host, connection, hello));
     }
 
     /**
@@ -42,19 +36,8 @@ record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenia
         return new HostCaller(host.access, new Caller(principal, connection.remoteAddress()));
     }
 
-    /**
-     * Denies a listing to an older client unless it may see all groups. It would take a filtered listing as complete,
-     * and could report that a host is safe to stop.
-     */
-    void checkListing() {
-        if (!knowsDenials) {
-            caller.requireQuietly("list groups with a client older than 0.4", HostCaller.FLEET_MONITOR);
-        }
-    }
-
     void respond(HostPacket response) {
-        HostPacket understood = knowsDenials ? response : forOlderClient(response);
-        boolean isQueued = connection.send(/* group= */ 0, understood);
+        boolean isQueued = connection.send(/* group= */ 0, response);
         if (!isQueued) {
             close();
         }
@@ -70,13 +53,5 @@ record AdminChannel(Connection connection, HostCaller caller, boolean knowsDenia
 
     void close() {
         connection.close();
-    }
-
-    private static HostPacket forOlderClient(HostPacket response) {
-        if (response instanceof HostPacket.Operated outcome
-                && outcome.exception().equals(AccessDeniedException.class.getName())) {
-            return OperationTable.outcome(new NotDoneException(outcome.message()));
-        }
-        return response;
     }
 }

@@ -7,6 +7,7 @@ import dev.pando.AccessDeniedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
 import dev.pando.access.HostCaller;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.agent.FleetAgent;
 import dev.pando.host.fleet.metadata.MetadataGroup;
@@ -26,8 +27,8 @@ import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -79,7 +80,10 @@ final class AdminServer implements Transport.Acceptor {
                 MetadataGroup.MAX_BYTES,
                 incarnation,
                 /* priority= */ 0,
-                resources.options.electionTimeoutMs());
+                resources.options.electionTimeoutMs(),
+                Descent.NONE,
+                MetadataGroup.MAX_BYTES,
+                Optional.empty());
         this.loop = resources.loop(LoopKind.RAFT, "pando-host-admin");
         this.listingLoop = resources.loop(LoopKind.NOTIFIER, "pando-host-listing");
         this.reports = new ReplicaReports(resources, host.replicas);
@@ -150,9 +154,6 @@ final class AdminServer implements Transport.Acceptor {
         }
         try {
             rules.check(channel.caller(), request);
-            if (request instanceof HostPacket.ListReplicas) {
-                channel.checkListing();
-            }
         } catch (AccessDeniedException denial) {
             channel.fail(denial);
             return;
@@ -162,22 +163,15 @@ final class AdminServer implements Transport.Acceptor {
 
     /** Returns whether a packet is a response, or an oversized chunk of an upload. */
     private static boolean isInvalid(HostPacket packet) {
-        return packet instanceof HostPacket.Located
-                || packet instanceof HostPacket.ReplicaPage
-                || packet instanceof HostPacket.Operated
+        return packet instanceof HostPacket.Operated
                 || (packet instanceof HostPacket.Upload upload
                         && upload.bytes().remaining() > HostPacket.Upload.MAX_BYTES);
     }
 
     private void dispatch(AdminChannel channel, HostPacket packet) {
         HostCaller caller = channel.caller();
-        if (packet instanceof HostPacket.Locate locate) {
-            Request.Find find = new Request.Find(locate.group());
-            enqueue(loop, channel, () -> channel.respond(serve(find, caller).thenApply(Request.Location::replica)));
-        } else if (packet instanceof HostPacket.FleetMessage message) {
+        if (packet instanceof HostPacket.FleetMessage message) {
             enqueue(loop, channel, () -> respondToFleetMessage(channel, message));
-        } else if (packet instanceof HostPacket.ListReplicas list) {
-            enqueue(listingLoop, channel, () -> channel.respond(reports.pageAfter(list.after(), List.of(), caller)));
         } else if (packet instanceof HostPacket.Operate operate) {
             waiting.put(channel, operate.group());
             enqueue(loop, channel, () -> operations.submit(operate, caller, channel::respond));
@@ -208,21 +202,9 @@ final class AdminServer implements Transport.Acceptor {
     private <T> CompletableFuture<HostPacket> serveEncoded(Request<T> request, AdminChannel channel) {
         HostCaller caller = channel.caller();
         rules.check(caller, request);
-        if (beginsListing(request)) {
-            channel.checkListing();
-        }
         return serve(request, caller)
                 .thenApply(response -> new HostPacket.FleetMessage(
                         ByteBuffer.wrap(new RecordCodec<>(request.responseType()).encode(response))));
-    }
-
-    /**
-     * Returns whether a client sends this request at the start of a listing. A listing must be denied there: if a later
-     * {@code Inspect} were denied, the client would merely count the host as down.
-     */
-    private boolean beginsListing(Request<?> request) {
-        return (request instanceof Request.Read read && read.limit() > 0)
-                || (request instanceof Request.Describe && fleet.isStandalone());
     }
 
     /** Serves a decoded request whose caller has been checked. Called by any thread. */

@@ -42,11 +42,7 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
 
     /** Checks a packet. A {@link HostPacket.FleetMessage} needs a second check when it is decoded. */
     void check(HostCaller caller, HostPacket packet) {
-        if (packet instanceof HostPacket.Locate locate) {
-            check(caller, new Request.Find(locate.group()));
-        } else if (packet instanceof HostPacket.ListReplicas) {
-            caller.require("list groups", ANY_MONITOR);
-        } else if (packet instanceof HostPacket.FleetMessage message) {
+        if (packet instanceof HostPacket.FleetMessage message) {
             if (message.bytes().remaining() > MAX_UNCHECKED_BYTES) {
                 caller.require("call host", ANY_MONITOR);
             }

@@ -3,7 +3,6 @@ package dev.pando.host.runtime;
 import dev.pando.access.AccessControl;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.agent.StartChecks;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.GroupNames;
@@ -161,7 +160,7 @@ final class ReplicaEnvironment implements Environment {
     /** The controller decides when the metadata group's level rises. */
     @Override
     public int allowedLevel() {
-        return GroupNames.METADATA.equals(groupName()) ? ProtocolLevel.AUTOMATIC : host.fleet.levelOfHosts();
+        return host.fleet.levelOfHosts();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.pando.internal.command;
 
-import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Append.Timeouts;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,21 +21,6 @@ public final class CallTimes {
 
     /** Whether the sender has reacted to {@link #isGivenUp}. Used on its loop. */
     boolean isWithdrawn;
-
-    /** Returns an append for a connection that is too old for timeouts. */
-    public static Packet.Append withoutTimeouts(Packet.Append append) {
-        if (append.timeouts() == null) {
-            return append;
-        }
-        return new Packet.Append(
-                append.session(),
-                append.opened(),
-                append.firstSequence(),
-                append.forwarded(),
-                append.machine(),
-                append.payloads(),
-                append.target());
-    }
 
     /** Called once, before the command is passed to its sender. */
     void start(CallShedder<?> owner) {

@@ -31,10 +31,9 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
     private static final byte RESULT = 0;
     private static final byte REJECTED = 1;
 
-    /** Needs protocol level 2. */
     private static final byte NOT_DONE = 2;
 
-    /** Needs protocol level 2. Unlike the others it is not final: the command is applied when the halt ends. */
+    /** Unlike the others it is not final: the command is applied when the halt ends. */
     private static final byte HALTED = 3;
 
     private static final int HALTED_BYTES = 1 + Long.BYTES;
@@ -115,16 +114,6 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
         return reason.startsWith(RejectionMarks.OVERLOAD)
                 ? new NotDoneException(reason, new OverloadedException(reason))
                 : OversizedPayloads.failureFor(reason);
-    }
-
-    /** Returns a final outcome as protocol level 1 encodes it, which knows only the state machine's own rejections. */
-    public static byte[] atLevelOne(byte[] encoded) {
-        if (encoded.length == 0 || encoded[0] != NOT_DONE) {
-            return encoded;
-        }
-        byte[] rejected = encoded.clone();
-        rejected[0] = REJECTED;
-        return rejected;
     }
 
     /**

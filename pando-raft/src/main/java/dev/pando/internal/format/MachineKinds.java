@@ -13,7 +13,6 @@ public final class MachineKinds {
      */
     public static final String TRANSACTIONAL = "transactional-service";
 
-    private static final String RECIPE_PREFIX = "pando/";
     private static final String SERVICE = "service";
     private static final Set<String> INDEX_RECIPES = Set.of("pando/map", "pando/lock", "pando/queue");
 
@@ -21,7 +20,7 @@ public final class MachineKinds {
 
     /** Returns the protocol level to which state machines of these kinds raise a cluster, without any command. */
     public static int wantedLevel(Stream<String> kinds) {
-        return kinds.mapToInt(MachineKinds::levelOf).reduce(ProtocolLevel.AUTOMATIC, Math::max);
+        return kinds.anyMatch(MachineKinds::isTransactional) ? FeatureLevel.DATED_WRITES : ProtocolLevel.BASELINE;
     }
 
     public static boolean isService(String kind) {
@@ -40,15 +39,5 @@ public final class MachineKinds {
     /** Returns the kind to compare with a call's. Callers do not know a service's mode, so both modes match. */
     public static String forCalls(String kind) {
         return isTransactional(kind) ? SERVICE : kind;
-    }
-
-    private static int levelOf(String kind) {
-        if (isTransactional(kind)) {
-            return FeatureLevel.DATED_WRITES;
-        }
-        if (isService(kind)) {
-            return FeatureLevel.SERVICE_OUTCOMES;
-        }
-        return kind.startsWith(RECIPE_PREFIX) ? ProtocolLevel.AUTOMATIC : FeatureLevel.MACHINE_VERSIONS;
     }
 }

@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 final class AppendAdmission implements EvaluationQueue.Admission {
     private static final long MAX_WAITING_BYTES = 16 << 20;
     static final Refusal NOT_READY = busy("The leader is changing or has just changed; retry.");
-    private static final Refusal RAISING = busy("The leader is raising the protocol level; retry.");
     static final Refusal OVERLOADED = busy("The leader has too many entries in flight; retry.");
 
     private final NodeContext node;
@@ -244,7 +243,9 @@ final class AppendAdmission implements EvaluationQueue.Admission {
             }
             if (problem != null) {
                 failure = appendAll(session, append.machine(), fresh.subList(valid, i));
-                failure = failure != null ? failure : isRaising ? RAISING : replace(session, append, problem);
+                failure = failure != null
+                        ? failure
+                        : isRaising ? CommandValidator.RAISING : replace(session, append, problem);
                 valid = i + 1;
             }
         }

@@ -3,10 +3,7 @@ package dev.pando.runtime.append;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.command.CallTimes;
-import dev.pando.internal.limit.OversizedPayloads;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
@@ -160,26 +157,10 @@ public final class AppendRouter {
             }
             return;
         }
-        MemberId leader = node.core().leader();
-        Packet.MachineRef target = append.target();
-        if (leader == null || node.isLeader() || peers.level(leader) >= FeatureLevel.MACHINE_TARGETS) {
-            route(
-                    node.isLeader() ? append : forwarded(append, target),
-                    null,
-                    rejection -> node.respond(client, rejection));
-            return;
-        }
-        // An older leader cannot be told which state machine the client means.
-        String problem = target == null ? null : validator.checkTargetLocally(append.machine(), target);
-        if (problem != null) {
-            node.respond(
-                    client, AppendAdmission.rejection(append, Rejections.invalid(problem), append.firstSequence()));
-        } else {
-            route(forwarded(append, null), null, rejection -> node.respond(client, rejection));
-        }
+        route(node.isLeader() ? append : forwarded(append), null, rejection -> node.respond(client, rejection));
     }
 
-    private static Packet.Append forwarded(Packet.Append append, Packet.@Nullable MachineRef target) {
+    private static Packet.Append forwarded(Packet.Append append) {
         return new Packet.Append(
                 append.session(),
                 append.opened(),
@@ -187,35 +168,20 @@ public final class AppendRouter {
                 true,
                 append.machine(),
                 append.payloads(),
-                target,
+                append.target(),
                 append.timeouts());
     }
 
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {
         if (node.isLeader()) {
             inNextBatch(append, () -> admission.propose(received(append, sender, reject, () -> {})));
-        } else if (isTooLargeForLeader(append)) {
-            int bytes = append.payloads().get(0).length; // so large a payload is alone in its packet
-            String why = OversizedPayloads.reason(bytes, node.entryLimit().forCalls());
-            reject.accept(AppendAdmission.rejection(append, Rejections.invalid(why), append.firstSequence()));
         } else if (isLinkToLeaderBusy() && inTransit.contains(append)) {
             return; // the sender retries again if the first copy has no effect
-        } else if (node.sendToLeader(atLeadersLevel(append))) {
+        } else if (node.sendToLeader(append)) {
             inTransit.add(append);
         } else {
             reject.accept(AppendAdmission.rejection(append, node.rejections().noLeader(), 0));
         }
-    }
-
-    private Packet.Append atLeadersLevel(Packet.Append append) {
-        MemberId leader = node.core().leader();
-        boolean isKnown = leader != null && peers.level(leader) >= FeatureLevel.CALL_TIMEOUTS;
-        return isKnown ? append : CallTimes.withoutTimeouts(append);
-    }
-
-    private boolean isTooLargeForLeader(Packet.Append append) {
-        MemberId leader = node.core().leader();
-        return leader != null && !peers.carries(leader, append);
     }
 
     private boolean isLinkToLeaderBusy() {

@@ -64,9 +64,6 @@ final class ClientAcknowledger {
 
     /** Prepares for an append's results. Applies back-pressure: while results wait, rejects it and returns false. */
     boolean accept(Connection client, Packet.Append append) {
-        if (append.target() != null) {
-            outbox.allowChunks(client); // only a client at protocol level 2 states a target
-        }
         boolean isRejected = outbox.hasBacklog(client) && !AppendAdmission.isRenewal(append);
         if (isRejected) {
             node.respond(client, AppendAdmission.rejection(append, BACKLOG, 0));

@@ -5,15 +5,10 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.CommandResults;
-import dev.pando.transport.codec.FrameBound;
-import dev.pando.transport.codec.FrameCodec;
 import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,9 +31,6 @@ final class ResultOutbox {
     /** No backlog is empty. */
     private final Map<Connection, ArrayDeque<Packet>> backlogs = new LinkedHashMap<>();
 
-    /** The connections whose clients understand {@link Packet.ResultChunk}. */
-    private final Set<Connection> chunked = new HashSet<>();
-
     private long bytes;
     private boolean isPollScheduled;
 
@@ -52,15 +44,11 @@ final class ResultOutbox {
         return !backlogs.isEmpty() && backlogs.containsKey(client);
     }
 
-    void allowChunks(Connection client) {
-        chunked.add(client);
-    }
-
     void send(Connection client, CommandResults results) {
         boolean isFull = hasBacklog(client)
                 && bytes + sizeOf(results) > node.budgets().results().limit(maxBytes);
-        CommandResults kept = isFull || exceedsFrame(client, results) ? discarded(results) : results;
-        for (Packet packet : chunked.contains(client) ? ResultChunks.split(kept) : List.of(kept)) {
+        CommandResults kept = isFull ? discarded(results) : results;
+        for (Packet packet : ResultChunks.split(kept)) {
             if (hasBacklog(client) || !trySend(client, packet)) {
                 add(sizeOf(packet));
                 backlogs.computeIfAbsent(client, connection -> new ArrayDeque<>())
@@ -70,16 +58,7 @@ final class ResultOutbox {
         }
     }
 
-    /** An older client gets a result in one frame, and its connection may carry no more than this member's limit. */
-    private boolean exceedsFrame(Connection client, CommandResults results) {
-        boolean isLarge = sizeOf(results) > FrameBound.BATCH_BYTES;
-        return isLarge
-                && !chunked.contains(client)
-                && FrameCodec.length(results) > FrameBound.open(node.config().maxEntryBytes());
-    }
-
     void connectionClosed(Connection client) {
-        chunked.remove(client);
         ArrayDeque<Packet> backlog = backlogs.remove(client);
         if (backlog != null) {
             backlog.forEach(packet -> add(-sizeOf(packet)));

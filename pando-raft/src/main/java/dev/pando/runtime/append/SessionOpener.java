@@ -1,6 +1,5 @@
 package dev.pando.runtime.append;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
@@ -79,8 +78,6 @@ final class SessionOpener {
         Packet.Append request = new Packet.Append(close.session(), close.opened(), 0, false, 0, List.of());
         if (node.isLeader() || close.forwarded()) {
             admission.proposeClose(request, rejection -> node.respond(sender, rejection));
-        } else if (node.committedLevel() < FeatureLevel.SESSION_CLOSE) {
-            node.respond(sender, AppendAdmission.rejection(request, SessionCloser.UNSUPPORTED, 0));
         } else if (!node.sendToLeader(new Packet.CloseSession(close.session(), close.opened(), true))) {
             node.respond(
                     sender, AppendAdmission.rejection(request, node.rejections().noLeader(), 0));

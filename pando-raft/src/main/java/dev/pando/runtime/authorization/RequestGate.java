@@ -66,7 +66,7 @@ public final class RequestGate {
             auditExport(client, packet);
             return packet;
         }
-        Packet.Refusal reason = client.denial(denial.get());
+        Packet.Refusal reason = Rejections.denied(denial.get());
         if (packet instanceof Packet.CloseSession close) {
             send(client, new Packet.AppendRefused(close.session(), /* firstSequence= */ 0, reason, WHOLE_PACKET));
         } else {
@@ -193,7 +193,7 @@ public final class RequestGate {
         // After DENIED, a client sends a placeholder. A denied placeholder therefore gets INVALID, which ends the
         // session.
         boolean isRenewal = append.payloads().isEmpty();
-        Packet.Refusal reason = isRenewal ? client.denial(denial) : Rejections.invalid(denial);
+        Packet.Refusal reason = isRenewal ? Rejections.denied(denial) : Rejections.invalid(denial);
         reject(client, append, reason, WHOLE_PACKET);
         return null;
     }
@@ -252,7 +252,7 @@ public final class RequestGate {
         for (Need need : inOrderOfDecision(client, needs)) {
             Optional<String> denial = authorize(client, need.action(), need.permission());
             if (denial.isPresent()) {
-                reject(client, append, client.denial(denial.get()), deniedSequence(append, needs, need));
+                reject(client, append, Rejections.denied(denial.get()), deniedSequence(append, needs, need));
                 return false;
             }
         }
@@ -283,7 +283,7 @@ public final class RequestGate {
     }
 
     /**
-     * Returns the sequence number of the first denied payload, because an older client assumes that those before it may
+     * Returns the sequence number of the first denied payload, because a client assumes that those before it may
      * be in the log. Returns {@link #WHOLE_PACKET} if all payloads need the same permission.
      */
     private static long deniedSequence(Packet.Append append, List<Need> needs, Need denied) {

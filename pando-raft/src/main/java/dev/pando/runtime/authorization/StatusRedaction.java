@@ -2,7 +2,6 @@ package dev.pando.runtime.authorization;
 
 import dev.pando.Authorizer;
 import dev.pando.MemberEvent;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.status.FailureReports;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.function.Predicate;
  */
 public final class StatusRedaction {
     private static final String HIDDEN = "The details need the role 'read'. They are also in the member's log.";
-    private static final String ONLY_IN_LOG = "The details are in the member's log.";
     private static final Set<String> QUOTING_EVENTS =
             Set.of(MemberEvent.Kind.FAILURE.name(), MemberEvent.Kind.DIVERGED.name());
 
@@ -27,7 +25,9 @@ public final class StatusRedaction {
         if (mayRead.test(Authorizer.ALL)) {
             return status;
         }
-        Packet.StatusReply redacted = withDetails(status, StatusRedaction::mayQuoteData, HIDDEN);
+        Packet.StatusReply redacted = status.withEvents(status.vitals().events().stream()
+                .map(event -> mayQuoteData(event) ? withoutDetail(event) : event)
+                .toList());
         Packet.MachinesStatus machines = status.machines();
         if (machines == null) {
             return redacted;
@@ -56,32 +56,11 @@ public final class StatusRedaction {
                 status.awaited());
     }
 
-    /**
-     * An older member may forward this status to any client. Such a member hides no ongoing failures, and for a raw log
-     * no events either. While the cluster has one, those texts are therefore left out for all callers.
-     */
-    public static Packet.StatusReply forOlderMembers(Packet.StatusReply status) {
-        boolean hasOlderMember = status.members().stream()
-                .anyMatch(member -> member.level() != 0 && member.level() < FeatureLevel.FAILURE_REDACTION);
-        if (!hasOlderMember) {
-            return status;
-        }
-        boolean isRaw = status.machines() == null;
-        return withDetails(status, isRaw ? StatusRedaction::mayQuoteData : FailureReports::isReport, ONLY_IN_LOG);
-    }
-
     private static boolean mayQuoteData(Packet.MemberEvent event) {
         return QUOTING_EVENTS.contains(event.kind()) || FailureReports.isReport(event);
     }
 
-    private static Packet.StatusReply withDetails(
-            Packet.StatusReply status, Predicate<Packet.MemberEvent> which, String detail) {
-        return status.withEvents(status.vitals().events().stream()
-                .map(event -> which.test(event) ? withDetail(event, detail) : event)
-                .toList());
-    }
-
-    private static Packet.MemberEvent withDetail(Packet.MemberEvent event, String detail) {
-        return new Packet.MemberEvent(event.number(), event.atMs(), event.kind(), event.term(), event.about(), detail);
+    private static Packet.MemberEvent withoutDetail(Packet.MemberEvent event) {
+        return new Packet.MemberEvent(event.number(), event.atMs(), event.kind(), event.term(), event.about(), HIDDEN);
     }
 }

@@ -1,8 +1,5 @@
 package dev.pando.runtime.authorization;
 
-import dev.pando.core.feature.FeatureLevel;
-import dev.pando.runtime.metrics.StatusPoller;
-import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 
 /**
@@ -24,19 +21,5 @@ public final class WitnessGate {
                 || packet instanceof Packet.ReadIndex
                 || packet instanceof Packet.Leave
                 || packet instanceof Packet.Compact;
-    }
-
-    /**
-     * Makes a witness report no quorum when an older client pings it. Such a client does not know witnesses. When it
-     * looks for a better member, it takes the first that reports a quorum, so it would choose a nearby witness every
-     * time.
-     */
-    public static Packet adapt(ClientCaller client, Packet response) {
-        if (client.level() >= FeatureLevel.WITNESSES
-                || !(response instanceof Packet.StatusReply status)
-                || status.requestId() != StatusPoller.PING_ID) {
-            return response;
-        }
-        return StatusPackets.copy(status, /* canCommit= */ false, status.vitals());
     }
 }

@@ -1,6 +1,5 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
@@ -46,7 +45,7 @@ final class InitialCheckpoint {
     }
 
     static boolean isPossible(NodeConfig config) {
-        return config.options().hasMachineInDirectory() && config.highestLevel() >= FeatureLevel.CHECKPOINTS;
+        return config.options().hasMachineInDirectory();
     }
 
     /**

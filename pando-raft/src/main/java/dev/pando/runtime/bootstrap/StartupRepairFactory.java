@@ -1,6 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
 import dev.pando.InvalidDataException;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.EventLoop;
@@ -54,14 +55,16 @@ final class StartupRepairFactory {
         Transport.Listening listening =
                 environment.transport().listen(ListenAddresses.toBind(listen, config.options()), acceptor);
         Hello hello = new Hello(
-                ProtocolLevel.LOWEST,
+                ProtocolLevel.BASELINE,
                 config.highestLevel(),
                 identity.cluster(),
                 null,
                 null,
                 config.maxEntryBytes(),
                 config.electionTimeoutMs(),
-                incarnation);
+                incarnation,
+                "",
+                Descent.NONE);
         return new StartupRepair(
                 environment,
                 loop,

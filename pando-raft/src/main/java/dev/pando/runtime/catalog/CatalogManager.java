@@ -5,6 +5,7 @@ import dev.pando.core.Outcome;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
@@ -15,6 +16,7 @@ import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -40,6 +42,9 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
     private long derivingIndex;
 
     private long derivingTerm;
+
+    /** Why the last attempt to derive the first catalog has failed, with the remedy; null if it only has to wait. */
+    private @Nullable String obstacleToCatalog;
 
     private String lastWarning = "";
 
@@ -79,12 +84,14 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
             return;
         }
         boolean staysRaw = registry.isRaw() && node.configuration().machines().isEmpty();
-        if (staysRaw || !node.isLeader() || !hasCatalog() || !node.hasAppliedOwnTerm()) {
+        if (staysRaw
+                || !node.isLeader()
+                || node.configuration().level() < ProtocolLevel.BASELINE
+                || !node.hasAppliedOwnTerm()) {
             return;
         }
         List<CatalogEntry> current = node.configuration().machines();
-        List<CatalogEntry> wanted =
-                versions.activate(wanted(current), node.configuration().level());
+        List<CatalogEntry> wanted = versions.activate(wanted(current));
         if (!wanted.equals(current)) {
             node.request(id -> new Event.SetCatalog(id, wanted), outcome -> {
                 // The next tick retries the change. It is impossible only if the catalog is full.
@@ -135,16 +142,17 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
 
     /** Returns the catalog for a higher protocol level, or null if it cannot be derived yet. Called on the leader. */
     @Override
-    public @Nullable List<CatalogEntry> forLevel(int level) {
+    public @Nullable List<CatalogEntry> forHigherLevel() {
         List<CatalogEntry> catalog = currentOrDerived();
-        return catalog == null ? null : versions.activate(catalog, level);
+        return catalog == null ? null : versions.activate(catalog);
     }
 
     private @Nullable List<CatalogEntry> currentOrDerived() {
         if (hasCatalog()) {
             return node.configuration().machines();
         }
-        if (!node.hasAppliedOwnTerm() || !members.unknown().isEmpty()) {
+        obstacleToCatalog = null;
+        if (!node.hasAppliedOwnTerm()) {
             return null;
         }
         if (derivingTerm != node.term()) {
@@ -160,9 +168,16 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
                 .toList();
         String obstacle = obstacleTo(derived, progress);
         if (obstacle != null) {
-            warnOnce("The cluster stays at protocol level 1, because its state machines are unclear. " + obstacle);
+            obstacleToCatalog = "The cluster accepts no writes while it stays at protocol level 1, because its state"
+                    + " machines are unclear. " + obstacle;
+            warnOnce(obstacleToCatalog);
         }
-        return obstacle == null ? derived : null;
+        return obstacle == null && members.unknown().isEmpty() ? derived : null;
+    }
+
+    /** Returns what an operator must do before this leader can raise the protocol level; null if nothing. */
+    public @Nullable String obstacleToLevel() {
+        return hasCatalog() ? null : obstacleToCatalog;
     }
 
     private void warnOnce(String warning) {
@@ -174,6 +189,14 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
 
     /** A catalog is permanent, so none is recorded while a member or the log contradicts it. */
     private @Nullable String obstacleTo(List<CatalogEntry> derived, @Nullable MachineProgress progress) {
+        if (!members.unknown().isEmpty()) {
+            return members.unknown().stream()
+                    .filter(server -> !node.isResponsive(server.id()))
+                    .map(server -> "The member at " + server.address() + " is unreachable, so it has not stated its"
+                            + " own. Start that member, or remove it if it is lost.")
+                    .findFirst()
+                    .orElse(null);
+        }
         boolean acceptsMixedLog = node.config().options().acceptsMixedLog();
         Optional<Server> disagreeing = members.anyDisagreeing(registry.isRaw())
                 .or(() -> derived.stream()
@@ -208,10 +231,8 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
             return null;
         }
         List<Packet.MachineRef> offered = join.machines();
-        if (offered == null) { // an older version, or a request that an older member forwarded
-            return hasCatalog()
-                    ? Rejections.busy("The request does not state the joining member's state machines; retry.")
-                    : null;
+        if (offered == null) { // the request only reports a member's address
+            return Rejections.busy("The request does not state the joining member's state machines; retry.");
         }
         boolean isRaw = hasCatalog() ? node.configuration().machines().isEmpty() : registry.isRaw();
         List<CatalogEntry> required = hasCatalog()
@@ -250,7 +271,8 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
         String why = hasCatalog()
                 ? "The cluster has no such state machine. "
                         + Mismatches.listing(node.configuration().machines())
-                : "The cluster is at protocol level 1. Upgrade all members, and raise or unset maxProtocolLevel.";
+                : Objects.requireNonNullElse(
+                        obstacleToCatalog, "The cluster is still at protocol level 1. Retry shortly.");
         return Rejections.invalid(why);
     }
 

@@ -44,6 +44,8 @@ public final class CommandValidator {
     private static final Set<Class<?>> TOTAL_CODECS =
             Set.of(Codec.bytes().getClass(), Codec.buffers().getClass());
 
+    public static final Refusal RAISING = busy("The leader is raising the protocol level; retry.");
+
     private final NodeContext node;
     private final MachineRegistry registry;
     private final MemberRegistrations members;
@@ -51,6 +53,7 @@ public final class CommandValidator {
     private final HaltLimit haltLimit;
     private final SkipCheck skipCheck;
     private final ProtocolLevelManager levels;
+    private final CatalogManager catalog;
     private final MachineVersions versions;
     private final CallTracker calls;
     private final MigrationRecorder migrations;
@@ -68,15 +71,17 @@ public final class CommandValidator {
             LogUsage usage,
             ClusterHealth health,
             ProtocolLevelManager levels,
+            CatalogManager catalog,
             MachineVersions versions,
             CallTracker calls) {
+        this.catalog = catalog;
         this.calls = calls;
         this.levels = levels;
         this.versions = versions;
         this.migrations = new MigrationRecorder(node, usage);
         this.skipCheck = new SkipCheck(node, health);
         this.haltLimit = new HaltLimit(node, health, skipCheck);
-        this.evaluated = new EvaluatedMachines(node, registry, usage, versions, levels, haltLimit);
+        this.evaluated = new EvaluatedMachines(node, registry, usage, versions, haltLimit);
         this.node = node;
         this.registry = registry;
         this.members = members;
@@ -107,6 +112,10 @@ public final class CommandValidator {
      * @return null if the payloads may enter the log; a rejection with the code {@code BUSY} if they may soon
      */
     public @Nullable Refusal checkMachine(int machine, Packet.@Nullable MachineRef target, @Nullable MemberId sender) {
+        if (machine != OperatorEntries.MACHINE && mustRaiseLevel()) { // a skip may be what lets the level rise
+            String obstacle = catalog.obstacleToLevel();
+            return obstacle == null ? RAISING : invalid(obstacle);
+        }
         if (machine == LogUsage.RAW) {
             return allowsRawEntries()
                     ? null
@@ -143,6 +152,10 @@ public final class CommandValidator {
         return !isUnlisted && usage.isUsed(machine) ? null : checkFirstUse(entry, isUnlisted);
     }
 
+    private boolean mustRaiseLevel() {
+        return node.isLeader() && node.configuration().level() < node.config().levelForWrites();
+    }
+
     /** A client's entry for the built-in state machine is a placeholder if it states another target. */
     private String describeOperatorEntry(Packet.@Nullable MachineRef target) {
         if (target == null || target.name().equals(OperatorEntries.NAME)) {
@@ -169,12 +182,6 @@ public final class CommandValidator {
                 .anyMatch(voter -> node.isResponsive(voter.id()) && !members.lacks(voter.id(), entry));
     }
 
-    /** Returns why the name or kind that a client means is not this member's, or null if it is or might be. */
-    public @Nullable String checkTargetLocally(int machine, Packet.MachineRef target) {
-        CatalogEntry entry = registered(machine);
-        return entry == null ? null : checkTarget(entry, target);
-    }
-
     private boolean allowsRawEntries() {
         if (hasCatalog()) {
             return node.configuration().machines().isEmpty() && (registry.isRaw() || usage.hasRawEntries());
@@ -197,12 +204,12 @@ public final class CommandValidator {
     }
 
     private String describeUnknown(int machine, Packet.@Nullable MachineRef target) {
-        List<CatalogEntry> catalog = hasCatalog() ? node.configuration().machines() : registry.asCatalog();
-        if (catalog.isEmpty() && (registry.isRaw() || usage.hasRawEntries())) {
+        List<CatalogEntry> entries = hasCatalog() ? node.configuration().machines() : registry.asCatalog();
+        if (entries.isEmpty() && (registry.isRaw() || usage.hasRawEntries())) {
             return "This cluster has no state machines. Its log is raw: append to it instead of submitting a command.";
         }
         return "The cluster has no state machine " + (target == null ? "with id " + machine : "'" + target.name() + "'")
-                + ". " + Mismatches.listing(catalog)
+                + ". " + Mismatches.listing(entries)
                 + " A state machine is usable once every member has registered it.";
     }
 
@@ -305,7 +312,7 @@ public final class CommandValidator {
 
     /** Called before the leader appends for a session. */
     public void beforeAppend() {
-        levels.beforeAppend();
+        levels.tick();
     }
 
     /** Raises the protocol level if a payload lacks nothing else, and all members support it. Returns whether they do. */
@@ -352,7 +359,7 @@ public final class CommandValidator {
         Refusal rejection = checkMachine(machine, null, node.self());
         return rejection != null && rejection.code() == Refusal.Code.INVALID
                 ? rejection.detail()
-                : checkPayload(machine, payload, node.committedLevel(), version, calls);
+                : checkPayload(machine, payload, ProtocolLevel.HIGHEST, version, calls);
     }
 
     /** Returns whether a protocol level or a state machine's version is about to be committed. */
@@ -431,11 +438,11 @@ public final class CommandValidator {
 
     @SuppressWarnings("ReferenceEquality") // the lists are immutable, and this runs for each batch
     private @Nullable CatalogEntry listed(int machine) {
-        List<CatalogEntry> catalog = node.configuration().machines();
-        if (catalog != indexed) {
-            indexed = catalog;
+        List<CatalogEntry> entries = node.configuration().machines();
+        if (entries != indexed) {
+            indexed = entries;
             byId.clear();
-            catalog.forEach(entry -> byId.put(MachineIds.of(entry.name()), entry));
+            entries.forEach(entry -> byId.put(MachineIds.of(entry.name()), entry));
         }
         return byId.get(machine);
     }

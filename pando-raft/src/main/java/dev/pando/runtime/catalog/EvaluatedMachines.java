@@ -3,9 +3,7 @@ package dev.pando.runtime.catalog;
 import static dev.pando.runtime.context.Rejections.busy;
 import static dev.pando.runtime.context.Rejections.invalid;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
-import dev.pando.internal.command.Commands;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.service.Evaluation;
@@ -13,7 +11,6 @@ import dev.pando.internal.service.Evaluator;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.health.HaltLimit;
-import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet.Refusal;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +25,6 @@ public final class EvaluatedMachines {
     private final NodeContext node;
     private final LogUsage usage;
     private final MachineVersions versions;
-    private final ProtocolLevelManager levels;
     private final HaltLimit haltLimit;
 
     /** One for each transactional service that this member has registered. */
@@ -50,16 +46,10 @@ public final class EvaluatedMachines {
     }
 
     EvaluatedMachines(
-            NodeContext node,
-            MachineRegistry registry,
-            LogUsage usage,
-            MachineVersions versions,
-            ProtocolLevelManager levels,
-            HaltLimit haltLimit) {
+            NodeContext node, MachineRegistry registry, LogUsage usage, MachineVersions versions, HaltLimit haltLimit) {
         this.node = node;
         this.usage = usage;
         this.versions = versions;
-        this.levels = levels;
         this.haltLimit = haltLimit;
         this.schedules = registry.refs().stream()
                 .filter(own -> MachineKinds.isTransactional(own.kind()))
@@ -86,7 +76,7 @@ public final class EvaluatedMachines {
 
     /** Returns whether this leader can evaluate the commands of a usable state machine. */
     public boolean canEvaluate(int machine) {
-        return contains(machine) && node.configuration().level() >= FeatureLevel.EFFECTS && haltOf(machine) == null;
+        return contains(machine) && haltOf(machine) == null;
     }
 
     /** Returns the response to commands that are not evaluated. They must never enter the log as they are. */
@@ -94,13 +84,6 @@ public final class EvaluatedMachines {
         Schedule own = find(machine);
         if (own == null) {
             return invalid("The leader lacks this transactional service. Register it on all members.");
-        }
-        int level = node.configuration().level();
-        if (level < FeatureLevel.EFFECTS) {
-            boolean isRaising = levels.demand(FeatureLevel.EFFECTS);
-            return isRaising
-                    ? busy("The leader is raising the protocol level; retry.")
-                    : invalid(Commands.levelTooLow(own.name, FeatureLevel.EFFECTS, level));
         }
         String halt = haltOf(machine);
         if (halt == null || haltLimit.mayHaveHealthyVoter()) {

@@ -3,7 +3,6 @@ package dev.pando.runtime.catalog;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -48,11 +47,9 @@ public final class MachineVersions {
                 registry.refs().stream().filter(own -> own.version() > 0).toList();
     }
 
-    /** Returns a catalog with the versions and random seeds that the leader can record at a protocol level. */
-    List<CatalogEntry> activate(List<CatalogEntry> catalog, int level) {
-        return level < FeatureLevel.MACHINE_VERSIONS
-                ? catalog
-                : catalog.stream().map(this::activate).toList();
+    /** Returns a catalog with the versions and random seeds that the leader can record. */
+    List<CatalogEntry> activate(List<CatalogEntry> catalog) {
+        return catalog.stream().map(this::activate).toList();
     }
 
     private CatalogEntry activate(CatalogEntry entry) {
@@ -79,18 +76,13 @@ public final class MachineVersions {
         return isDue ? commonVersion : entry.version();
     }
 
-    /** Returns the version that a member declares. A member that is unreachable, too old or halted counts with 0. */
+    /** Returns the version that a member declares. A member that is unreachable or halted counts with 0. */
     private int confirmedVersion(MemberId member, String name) {
-        return canActivateOn(member) && !check.isHalted(member) ? members.versionOf(member, name) : 0;
+        return isReachable(member) && !check.isHalted(member) ? members.versionOf(member, name) : 0;
     }
 
-    /** Returns whether a member is reachable, and supports the protocol level that versions need. */
-    private boolean canActivateOn(MemberId member) {
-        if (member.equals(node.self())) {
-            return node.configuration().level() >= FeatureLevel.MACHINE_VERSIONS
-                    || node.config().automaticLevel() >= FeatureLevel.MACHINE_VERSIONS;
-        }
-        return peers.level(member) >= FeatureLevel.MACHINE_VERSIONS && (!node.isLeader() || node.isResponsive(member));
+    private boolean isReachable(MemberId member) {
+        return member.equals(node.self()) || (peers.isOpen(member) && (!node.isLeader() || node.isResponsive(member)));
     }
 
     /** Returns the version that no later leader can undo. */

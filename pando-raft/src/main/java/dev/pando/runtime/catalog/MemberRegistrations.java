@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machines that each member has registered, as it last stated them. Members that support only protocol level
- * 1 state nothing, and searches among the members leave out witnesses. Runs on the node's event loop.
+ * The state machines that each member has registered, as it last stated them. Searches among the members leave out
+ * witnesses. Runs on the node's event loop.
  */
 public final class MemberRegistrations {
     private final NodeContext node;
@@ -28,15 +28,10 @@ public final class MemberRegistrations {
         stated.put(node.self(), own.refs());
     }
 
-    /** @param machines null if the member has connected with a version that states none */
-    public void update(MemberId member, @Nullable List<Packet.MachineRef> machines) {
+    public void update(MemberId member, List<Packet.MachineRef> machines) {
         stated.keySet()
                 .removeIf(other -> !other.equals(node.self()) && node.core().wasRemoved(other));
-        if (machines == null) {
-            stated.remove(member);
-        } else {
-            stated.put(member, machines);
-        }
+        stated.put(member, machines);
     }
 
     /** Returns whether a member is known not to have a state machine. */

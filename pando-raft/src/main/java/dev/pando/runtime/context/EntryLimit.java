@@ -21,12 +21,6 @@ public final class EntryLimit {
     private final StatedValues inUse;
     private final AtomicInteger forClientConnections;
 
-    /** Of the members that cannot receive every entry, the one with the lowest limit; null if there is none. */
-    private volatile @Nullable OlderMember older;
-
-    /** A member of Pando 0.4 or earlier, whose own limit also bounds the entries that it can receive and serve. */
-    public record OlderMember(String address, int maxEntryBytes) {}
-
     /**
      * @param earlier the highest limit of this member's earlier starts; 0 if unknown
      * @param clock returns monotonic nanoseconds
@@ -39,26 +33,16 @@ public final class EntryLimit {
 
     /** Returns the limit for a new call on this member. */
     public int forCalls() {
-        return cappedByOlderMember(configured);
+        return configured;
     }
 
     /** Returns the failure of a new call with a payload of this size, or null if the size is allowed. */
     public @Nullable EntryTooLargeException checkCall(int bytes) {
-        if (bytes > configured) {
-            return tooLarge(bytes, configured, OversizedPayloads.REMEDY);
+        if (bytes <= configured) {
+            return null;
         }
-        OlderMember cap = older;
-        if (cap != null && bytes > cap.maxEntryBytes()) {
-            String remedy = " A higher limit takes effect once the member at " + cap.address()
-                    + " runs Pando 0.5 or later. Upgrade that member, or split the payload.";
-            return tooLarge(bytes, cap.maxEntryBytes(), remedy);
-        }
-        return null;
-    }
-
-    private static EntryTooLargeException tooLarge(int bytes, int limit, String remedy) {
         return new EntryTooLargeException("The payload is " + bytes + " bytes, which exceeds this member's limit of "
-                + limit + " bytes. Nothing was appended." + remedy);
+                + configured + " bytes. Nothing was appended." + OversizedPayloads.REMEDY);
     }
 
     /**
@@ -69,13 +53,8 @@ public final class EntryLimit {
         if (bytes <= forCalls()) {
             return null;
         }
-        int limit = cappedByOlderMember(inUse.highest());
+        int limit = inUse.highest();
         return bytes <= limit ? null : OversizedPayloads.reason(bytes, limit);
-    }
-
-    private int cappedByOlderMember(int limit) {
-        OlderMember cap = older;
-        return cap == null ? limit : Math.min(limit, cap.maxEntryBytes());
     }
 
     /**
@@ -100,10 +79,5 @@ public final class EntryLimit {
     /** Records the end of a connection that was passed to {@link #memberConnected}. */
     public void memberDisconnected(int stated) {
         inUse.closed(stated);
-    }
-
-    /** @param member the older member with the lowest limit; null if there is no older member */
-    public void setOlderMember(@Nullable OlderMember member) {
-        older = member;
     }
 }

@@ -3,7 +3,6 @@ package dev.pando.runtime.context;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.format.MachineKinds;
@@ -82,15 +81,6 @@ public final class MachineRegistry {
                 .map(spec -> new Packet.MachineRef(
                         spec.type().name(), spec.type().kind(), spec.type().version()))
                 .toList();
-    }
-
-    /** Returns registrations in the form that a connection at this protocol level can carry. */
-    public static List<Packet.MachineRef> atLevel(List<Packet.MachineRef> registered, int level) {
-        return level >= FeatureLevel.MACHINE_VERSIONS
-                ? registered
-                : registered.stream()
-                        .map(own -> new Packet.MachineRef(own.name(), own.kind()))
-                        .toList();
     }
 
     /** Returns the version with which a state machine is registered; 0 if it is not registered. */

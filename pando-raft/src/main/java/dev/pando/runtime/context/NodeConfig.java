@@ -1,7 +1,6 @@
 package dev.pando.runtime.context;
 
 import dev.pando.core.CoreOptions;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.format.MachineKinds;
@@ -28,7 +27,7 @@ public record NodeConfig(
 
     /** Creates the settings of a member that has no state machine of the application's own. */
     public NodeConfig(NodeOptions options, CoreOptions core, int highestLevel) {
-        this(options, core, highestLevel, ProtocolLevel.AUTOMATIC, () -> highestLevel);
+        this(options, core, highestLevel, ProtocolLevel.BASELINE, () -> highestLevel);
     }
 
     public static NodeConfig from(NodeOptions options, Environment environment) {
@@ -46,29 +45,25 @@ public record NodeConfig(
         int known = environment.highestLevel();
         int cap = options.maxProtocolLevel();
         int highest = cap == 0 ? known : Math.min(known, cap);
-        int wanted = MachineKinds.wantedLevel(
+        int wantedByKinds = MachineKinds.wantedLevel(
                 options.machines().stream().map(spec -> spec.type().kind()));
+        int base = environment.baseLevel();
+        int wanted = base < ProtocolLevel.BASELINE ? base : Math.max(base, wantedByKinds);
         return new NodeConfig(options, core, highest, wanted, environment::allowedLevel);
     }
 
-    /** The protocol level that the cluster reaches without a command that needs it. */
-    public int automaticLevel() {
-        return automaticLevel(highestLevel);
-    }
-
-    /** Like {@link #automaticLevel()}, if the other members support no level above {@code supported}. */
+    /** Returns the protocol level that the cluster reaches by itself, if the other members support a given one. */
     public int automaticLevel(int supported) {
         int level = Math.min(wantedLevel, Math.min(highestLevel, supported));
-        if (level >= FeatureLevel.MACHINE_VERSIONS) {
+        if (level > ProtocolLevel.BASELINE) {
             level = Math.min(level, allowedLevel.getAsInt());
         }
-        return level >= FeatureLevel.MACHINE_VERSIONS ? level : baseLevel();
+        return Math.max(level, levelForWrites());
     }
 
-    /** The automatic level while some member does not support state machine versions. */
-    public int baseLevel() {
-        return Math.min(
-                highestLevel, options.hasMachineInDirectory() ? FeatureLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
+    /** The protocol level below which a leader accepts no write: the baseline, except in the simulator. */
+    public int levelForWrites() {
+        return Math.min(wantedLevel, ProtocolLevel.BASELINE);
     }
 
     /** Whether this member is a witness. A member whose data directory records the other role does not start. */

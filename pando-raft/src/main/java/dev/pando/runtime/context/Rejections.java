@@ -30,6 +30,11 @@ public final class Rejections {
         return new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail);
     }
 
+    /** Returns the rejection of a request that access control denies. */
+    public static Packet.Refusal denied(String detail) {
+        return new Packet.Refusal(Packet.Refusal.Code.DENIED, null, detail);
+    }
+
     /** Returns the response that rejects a request without naming a leader. */
     public static Packet.Refused response(long requestId, Packet.Refusal.Code code, String detail) {
         return new Packet.Refused(requestId, new Packet.Refusal(code, null, detail));

@@ -12,27 +12,19 @@ import java.util.List;
  * <p>A packet has the state machine's name, and rows of three numbers. Each checkpoint has one row. The sums of its
  * fields follow in rows with index 0, and the keys of those sums precede the first checkpoint in the same way.
  *
- * <p>Versions before 0.5 ignore rows with index 0, and judge the others by their own rules. They also ignore a packet
- * for a state machine that they do not know, so a suffix on the name hides a report from them. Unlike a new frame type,
- * this also works between new members whose protocol level is capped.
- *
- * @param keys the keys of the {@link FieldSums}; empty for a recipe, and from a version before 0.5
+ * @param keys the keys of the {@link FieldSums}; empty for a recipe
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified
 record ChecksumReport(long[] keys, List<Checkpoint> checkpoints) {
     static final long[] NO_KEYS = {};
 
-    /** Starts the suffix of a name. Version 0.4 appends hexadecimal digits to it, and this version nothing. */
-    private static final char SUFFIX = '\0';
-
-    private static final int MAX_SUFFIX_DIGITS = 18;
+    /** Ends the name in a report of release 0.7, unless the state machine is a recipe. */
+    private static final String SUFFIX = "\0";
 
     /** The index of a row that holds two keys or two sums. No command has it. */
     private static final long EXTRA_ROW = 0;
 
-    /** @param isHidden whether versions before 0.5 must ignore the packets */
-    List<Packet.Checksums> toPackets(String machine, long instance, boolean isFromStart, boolean isHidden) {
-        String name = isHidden ? machine + SUFFIX : machine;
+    List<Packet.Checksums> toPackets(String machine, long instance, boolean isFromStart) {
         int extraRows = (keys.length + 1) / 2;
         int perPacket = (Packet.Checksums.MAX_CHECKPOINTS - extraRows) / (1 + extraRows);
         List<Packet.Checksums> packets = new ArrayList<>();
@@ -43,7 +35,7 @@ record ChecksumReport(long[] keys, List<Checkpoint> checkpoints) {
                 rows.add(new Packet.Checkpoint(checkpoint.index(), checkpoint.result(), checkpoint.sum()));
                 addExtraRows(checkpoint.fields(), rows);
             }
-            packets.add(new Packet.Checksums(name, instance, isFromStart && from == 0, rows));
+            packets.add(new Packet.Checksums(machine, instance, isFromStart && from == 0, rows));
         }
         return packets;
     }
@@ -57,22 +49,16 @@ record ChecksumReport(long[] keys, List<Checkpoint> checkpoints) {
 
     static String machineOf(Packet.Checksums packet) {
         String name = packet.machine();
-        int suffixStart = name.lastIndexOf(SUFFIX);
-        int digits = name.length() - 1 - suffixStart;
-        boolean hasSuffix = suffixStart >= 0 && (digits == 0 || digits == MAX_SUFFIX_DIGITS);
-        return hasSuffix ? name.substring(0, suffixStart) : name;
+        return name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : name;
     }
 
-    /** Ignores the further rows that version 0.4 sends for a command, which repeat an index. */
     static ChecksumReport of(Packet.Checksums packet) {
         List<Packet.Checkpoint> rows = packet.checkpoints();
         long[] keys = extraValues(rows, 0);
         List<Checkpoint> checkpoints = new ArrayList<>();
-        long lastIndex = EXTRA_ROW;
         for (int position = 0; position < rows.size(); position++) {
             Packet.Checkpoint row = rows.get(position);
-            if (row.index() > lastIndex) {
-                lastIndex = row.index();
+            if (row.index() != EXTRA_ROW) {
                 long[] fields = keys.length == 0 ? FieldSums.ZERO : extraValues(rows, position + 1);
                 checkpoints.add(new Checkpoint(row.index(), row.result(), row.sum(), fields, /* rank= */ 0));
             }

@@ -1,7 +1,6 @@
 package dev.pando.runtime.divergence;
 
 import dev.pando.MemberEvent;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -185,7 +184,6 @@ public final class DivergenceDetector {
     public boolean isComparing() {
         Configuration configuration = node.configuration();
         return !isConfirmed
-                && configuration.level() >= FeatureLevel.DIVERGENCE_CHECKS
                 && (!configuration.isVoter(node.self())
                         || node.config().options().priority() > 0);
     }
@@ -318,10 +316,8 @@ public final class DivergenceDetector {
 
     /** A voter counts even if it is not connected. After a quick restart, it rejects this member's first connection. */
     private boolean hasOtherFullVoter() {
-        Configuration configuration = node.configuration();
-        return configuration.level() >= FeatureLevel.DIVERGENCE_CHECKS
-                && configuration.voters().stream()
-                        .anyMatch(voter -> !voter.isWitness() && !voter.id().equals(node.self()));
+        return node.configuration().voters().stream()
+                .anyMatch(voter -> !voter.isWitness() && !voter.id().equals(node.self()));
     }
 
     /** Returns the members to compare with that can be sent checksums now. */
@@ -338,7 +334,7 @@ public final class DivergenceDetector {
         }
         List<MemberId> ready = new ArrayList<>(partners.size());
         for (MemberId member : partners) {
-            if (peers.level(member) >= FeatureLevel.DIVERGENCE_CHECKS && !peers.isOutboundBusy(member)) {
+            if (peers.isOpen(member) && !peers.isOutboundBusy(member)) {
                 ready.add(member);
             }
         }
@@ -355,7 +351,7 @@ public final class DivergenceDetector {
             return;
         }
         for (Addressed next : output.toSend()) {
-            peers.sendIfSupported(next.member(), next.packet(), FeatureLevel.DIVERGENCE_CHECKS);
+            peers.send(next.member(), next.packet());
         }
         output.disputes().forEach(dispute -> alarm.raise(dispute.machine(), dispute.peer(), dispute.index()));
         updateReplaying();

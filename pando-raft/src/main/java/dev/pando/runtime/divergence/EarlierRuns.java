@@ -54,7 +54,7 @@ final class EarlierRuns {
         sentTo.add(member);
         String name = recorder.machine() + SUFFIX;
         long instance = own.lastIndex(); // tells the receiver where the earlier runs end
-        return recorder.reportToSend(own).toPackets(name, instance, /* isFromStart= */ true, /* isHidden= */ false);
+        return recorder.reportToSend(own).toPackets(name, instance, /* isFromStart= */ true);
     }
 
     void receive(MemberId from, Packet.Checksums packet) {

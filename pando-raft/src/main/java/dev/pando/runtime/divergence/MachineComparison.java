@@ -3,7 +3,6 @@ package dev.pando.runtime.divergence;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -99,9 +98,7 @@ final class MachineComparison {
     List<Packet.Checksums> takeUnsent(MemberId member) {
         long sentIndex = sentIndex(member);
         sentIndexes.put(member, own.lastIndex());
-        PeerComparison peer = peers.get(member);
-        boolean isHidden = own.kind() != ResultFormat.Kind.RECIPE && (peer == null || !peer.isOlderWithLongs());
-        return own.reportAfter(sentIndex).toPackets(own.machine(), instance, sentIndex == 0, isHidden);
+        return own.reportAfter(sentIndex).toPackets(own.machine(), instance, sentIndex == 0);
     }
 
     /**
@@ -111,11 +108,7 @@ final class MachineComparison {
      */
     @Nullable Divergence compare(MemberId self, ObjLongConsumer<MemberId> onMismatch) {
         for (Map.Entry<MemberId, PeerComparison> peer : peers.entrySet()) {
-            boolean wasOlderWithLongs = peer.getValue().isOlderWithLongs();
             Mismatch mismatch = peer.getValue().compare(own);
-            if (peer.getValue().isOlderWithLongs() && !wasOlderWithLongs) {
-                resendTo(peer.getKey()); // the reports so far were hidden from it
-            }
             if (mismatch != null) {
                 unreported.putIfAbsent(peer.getKey(), mismatch);
                 onMismatch.accept(peer.getKey(), mismatch.toIndex());

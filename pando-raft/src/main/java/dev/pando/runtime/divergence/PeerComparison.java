@@ -1,7 +1,6 @@
 package dev.pando.runtime.divergence;
 
 import dev.pando.internal.evolution.FieldSums;
-import dev.pando.internal.evolution.ResultDigester;
 import dev.pando.internal.evolution.ResultFormat.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * sums grow alike. If the sums of a range differ, that is a mismatch if the results have the same shape, or if a shared
  * field differs ({@link FieldSums}). Otherwise the peer may only encode them differently.
  *
- * <p>A version before 0.5 sends no fields, and does not say which codec it has. Its results are compared only once they
- * are known to have this member's encoding. Runs on the state machine loop.
+ * <p>Runs on the state machine loop.
  */
 final class PeerComparison {
     /** Bounds the checkpoints that wait for this member to catch up. */
@@ -37,8 +35,6 @@ final class PeerComparison {
 
     /** The last checkpoint that was taken from {@link #pending}, whether or not this member had one for its index. */
     private Checkpoint lastTaken = Checkpoint.ORIGIN;
-
-    private boolean isOlderWithLongs;
 
     private boolean isPartlyCompared;
 
@@ -123,9 +119,6 @@ final class PeerComparison {
 
     private @Nullable Mismatch compare(ResultChecksums own, Checkpoint ours, Checkpoint theirs) {
         long index = ours.index();
-        boolean isEqualResult = ours.result() == theirs.result()
-                && ours.result() != ResultChecksums.withIndex(index, ResultDigester.REJECTED);
-        isOlderWithLongs |= peerKeys.length == 0 && own.kind() == Kind.LONGS && isEqualResult;
         if (comparedIndex == 0) {
             start(own, ours, theirs);
         }
@@ -161,9 +154,8 @@ final class PeerComparison {
         long[] ourFields = FieldSums.between(ourLast.fields(), ours.fields());
         long[] theirFields = FieldSums.between(theirLast.fields(), theirs.fields());
         long inFields = own.fields().difference(ourFields, peerKeys, theirFields);
-        boolean hasSameShape = peerKeys.length == 0
-                ? own.kind() == Kind.RECIPE || isOlderWithLongs
-                : FieldSums.haveSameShape(ourFields, theirFields);
+        boolean hasSameShape =
+                peerKeys.length == 0 ? own.kind() == Kind.RECIPE : FieldSums.haveSameShape(ourFields, theirFields);
         if (!hasSameShape && inFields == 0) {
             isPartlyCompared = true;
             return null;
@@ -183,11 +175,6 @@ final class PeerComparison {
         }
         firstMismatch = firstMismatch == null ? mismatch : firstMismatch;
         return mismatch;
-    }
-
-    /** Returns whether the peer's version is before 0.5, and it is known to encode its results as longs too. */
-    boolean isOlderWithLongs() {
-        return isOlderWithLongs;
     }
 
     /** Returns whether the peer's results have differed from this member's in a way that is not compared. */

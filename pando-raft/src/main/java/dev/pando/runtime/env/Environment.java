@@ -128,6 +128,14 @@ public interface Environment extends AutoCloseable {
         return ProtocolLevel.HIGHEST;
     }
 
+    /**
+     * The protocol level that every cluster reaches by itself. The simulator lowers it to write the logs of
+     * earlier releases, and raises it to exercise upgrades.
+     */
+    default int baseLevel() {
+        return ProtocolLevel.BASELINE;
+    }
+
     /** Limits the protocol level to which an application's state machines raise the cluster. May change over time. */
     default int allowedLevel() {
         return ProtocolLevel.HIGHEST;

@@ -8,7 +8,6 @@ import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.runtime.context.NodeContext;
@@ -84,12 +83,12 @@ final class LocalSessions {
     /**
      * Returns why a command must not be sent, or null if it may. Usually the leader checks commands, and replaces an
      * invalid one by a rejection entry, so that the session continues. This member checks the command itself only if
-     * the cluster's protocol level, or the state machine's active version, is too low to rely on that.
+     * the state machine's active version is too low to rely on that.
      */
     @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         int level = components.level.committed();
         int version = components.statusPublisher.activeVersion(type.name());
-        boolean isCheckedByLeader = level >= FeatureLevel.REJECTION_ENTRIES && version >= type.version();
+        boolean isCheckedByLeader = version >= type.version();
         if (isCheckedByLeader) {
             return null;
         }

@@ -139,13 +139,14 @@ public final class ClusterBootstrap {
         return !join.isReplica()
                 && !join.server().isWitness()
                 && join.replaced() == null
-                && join.highestLevel() >= node.config().baseLevel()
                 && join.machines() != null
                 && withoutVersions(registry.refs()).equals(withoutVersions(join.machines()));
     }
 
     private static List<Packet.MachineRef> withoutVersions(List<Packet.MachineRef> machines) {
-        return MachineRegistry.atLevel(machines, FeatureLevel.MACHINE_REGISTRATIONS);
+        return machines.stream()
+                .map(machine -> new Packet.MachineRef(machine.name(), machine.kind()))
+                .toList();
     }
 
     /** @param others the members that limit the level and the versions. They are voters unless a preparation is due */
@@ -157,11 +158,13 @@ public final class ClusterBootstrap {
             members = members.withLearner(other.join.server())
                     .withPromoted(other.join.server().id());
         }
-        if (members.level() >= FeatureLevel.MACHINE_VERSIONS) {
-            return members.withMachines(
-                    registry.refs().stream().map(own -> firstEntry(own, others)).toList());
+        if (members.level() < FeatureLevel.MACHINE_VERSIONS) { // the simulator writes the log of an earlier release
+            return members.level() < FeatureLevel.MACHINE_CATALOG
+                    ? members
+                    : members.withMachines(registry.asCatalog());
         }
-        return members.level() < FeatureLevel.MACHINE_CATALOG ? members : members.withMachines(registry.asCatalog());
+        return members.withMachines(
+                registry.refs().stream().map(own -> firstEntry(own, others)).toList());
     }
 
     /** Lists a state machine at the highest version that all first voters support. */

@@ -138,7 +138,7 @@ public final class ConfigChangeQueue {
                 reply));
     }
 
-    /** Returns the configuration without the catalog, which the caller does not need and may be too old to decode. */
+    /** Returns the configuration without the catalog, which the caller does not need . */
     private Configuration members() {
         return node.configuration().withMachines(List.of());
     }
@@ -240,7 +240,7 @@ public final class ConfigChangeQueue {
             return;
         }
         if (join != null && join.server().isWitness() && levels.current() < FeatureLevel.WITNESSES) {
-            raiseLevelForWitness(pending);
+            awaitBaseline(pending);
             return;
         }
         submitted = true;
@@ -252,15 +252,14 @@ public final class ConfigChangeQueue {
         }
     }
 
-    /** Raises the protocol level. The request is submitted again once that is committed. */
-    private void raiseLevelForWitness(PendingChange pending) {
-        Packet.Refusal rejection = WitnessAdmission.checkLevels(node.configuration(), levels);
-        if (rejection != null) {
-            rejectFirst(pending, rejection);
-            return;
+    /** Defers a request until the leader has raised the protocol level, or rejects it if the level cannot rise. */
+    private void awaitBaseline(PendingChange pending) {
+        String obstacle = catalog.obstacleToLevel();
+        if (obstacle == null) {
+            defer();
+        } else {
+            rejectFirst(pending, invalid(obstacle));
         }
-        defer();
-        levels.demand(FeatureLevel.WITNESSES);
     }
 
     private void propose(PendingChange pending, LongFunction<Event> change) {

@@ -1,6 +1,5 @@
 package dev.pando.runtime.membership;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -69,9 +68,6 @@ final class JoinProcedure {
     private boolean wasAccepted;
     private boolean hasSentRequest;
 
-    /** Whether the last request went to a member that is too old to check this member's state machines. */
-    private boolean isUnchecked;
-
     JoinProcedure(
             NodeContext node,
             NodeResources resources,
@@ -101,10 +97,6 @@ final class JoinProcedure {
         if (attempt != null) {
             attempt.stop();
         }
-    }
-
-    boolean isUnchecked() {
-        return isUnchecked;
     }
 
     /** Describes the latest status or error from each address. Called by any thread. */
@@ -284,12 +276,6 @@ final class JoinProcedure {
                 fail("The node at this address does not belong to a cluster yet.", null);
                 return;
             }
-            if (admission.isWitness() && welcome.level() < FeatureLevel.WITNESSES) {
-                stop(); // that member could not decode the request
-                lifecycle.joinRejected(
-                        address + ": " + WitnessAdmission.unsupportedBy(welcome.member(), welcome.level()));
-                return;
-            }
             if (node.cluster().equals(ClusterId.UNKNOWN)
                     && resources.environment().groupName() == null) {
                 choose(opened, welcome);
@@ -343,14 +329,13 @@ final class JoinProcedure {
                     .identity()
                     .setCluster(
                             welcome.cluster(),
-                            () -> sendJoin(opened, welcome.level()),
+                            () -> sendJoin(opened),
                             full -> fail(String.valueOf(full.getMessage()), null));
         }
 
-        private void sendJoin(Connection opened, int level) {
+        private void sendJoin(Connection opened) {
             if (!isFinished) {
                 hasSentRequest = true;
-                isUnchecked = level < FeatureLevel.MACHINE_REGISTRATIONS;
                 List<Packet.MachineRef> machines =
                         new MachineRegistry(node.config().options().machines()).refs();
                 Server self =
@@ -364,9 +349,7 @@ final class JoinProcedure {
                                 replaced,
                                 levels.highest(),
                                 false,
-                                isUnchecked
-                                        ? null
-                                        : MachineRegistry.atLevel(machines, Math.min(level, levels.highest()))));
+                                machines));
             }
         }
 

@@ -155,20 +155,6 @@ public final class MembershipLifecycle {
     }
 
     /**
-     * Fails the join, if it is still in progress and the cluster was too old to check this member's state machines.
-     *
-     * @return whether the join has failed
-     */
-    public boolean failUncheckedJoin(String problem) {
-        JoinProcedure procedure = joining;
-        return procedure != null
-                && procedure.isUnchecked()
-                && resources
-                        .voting()
-                        .completeExceptionally(new JoinException("This member cannot serve the cluster. " + problem));
-    }
-
-    /**
      * Gives up joining. The future completes when the member can stop without remaining a voter. A voter that was only
      * resumed has no join to give up, and stays in the cluster.
      */

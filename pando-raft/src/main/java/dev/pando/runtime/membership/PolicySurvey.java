@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * Finds out whether a cluster's members all enforce an access policy, before a member without one requests to join.
- * It reads their statuses, which also works with members of 0.4. A member that does not respond, such as the one being
+ * It reads their statuses. A member that does not respond, such as the one being
  * replaced, does not count. Runs on the node's event loop.
  */
 final class PolicySurvey implements AddressSweep.Listener {

@@ -135,17 +135,8 @@ final class CommitPipeline implements AsyncLogWriter.Listener, Applier.Listener,
                 + (machine == 0 ? " is a raw entry" : " is for the state machine with id " + machine));
         boolean isRawByCatalog = node.configuration().level() >= FeatureLevel.MACHINE_CATALOG
                 && node.configuration().machines().isEmpty();
-        if (!components.lifecycle.failUncheckedJoin(problem) && registry.isRaw() && !isRawByCatalog) {
+        if (registry.isRaw() && !isRawByCatalog) {
             components.monitor.failed(problem, null); // state machines report their own halts
-        }
-    }
-
-    /** A snapshot may cover every entry by which {@link #checkFirstUse} would recognize a mismatched join. */
-    private void checkSnapshot(boolean hasStateMachines) {
-        MachineRegistry registry = components.registry;
-        if (hasStateMachines == registry.isRaw() && !acceptsAnyContent()) {
-            components.lifecycle.failUncheckedJoin(describeMismatch(
-                    "The cluster's snapshot " + (hasStateMachines ? "holds state machines" : "is of a raw log")));
         }
     }
 
@@ -173,8 +164,7 @@ final class CommitPipeline implements AsyncLogWriter.Listener, Applier.Listener,
     }
 
     @Override
-    public void installed(AppliedState state, boolean hasStateMachines) {
-        checkSnapshot(hasStateMachines);
+    public void installed(AppliedState state) {
         SnapshotPoint point = state.point();
         observer.beforeSnapshotInstall(node.core(), point);
         components.sessions.replaceWith(state.sessions());

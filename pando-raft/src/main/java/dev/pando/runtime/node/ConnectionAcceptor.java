@@ -182,24 +182,22 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     }
 
     @Override
-    public ConnectionHandler accepted(Connection inbound, Hello hello) {
+    public ConnectionHandler accepted(Connection connection, Hello hello) {
         RaftNode target = node;
         if (target == null) { // welcomed during the discovery or repair that had the port before
-            inbound.close();
+            connection.close();
             return new IgnoringHandler();
         }
-        int level = Math.min(hello.maxLevel(), highestLevel);
-        Connection connection = atLevel(inbound, level);
         PacketRouter router = target.components().packetRouter;
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {
-            ClientShare share = ClientShare.of(inbound);
+            ClientShare share = ClientShare.of(connection);
             share.add(Resource.CHANNELS, 1); // until the packet router has handled its closing
             ClientConnection client = new ClientConnection(
                     connection, (wrapped, id) -> target.components().appends.detach(id, wrapped));
-            Principal principal = inbound.principal().orElse(Principal.ANONYMOUS);
-            Caller identity = new Caller(principal, inbound.remoteAddress());
-            ClientCaller remote = new ClientCaller(client, identity, level, isProbe(target, inbound, hello));
+            Principal principal = connection.principal().orElse(Principal.ANONYMOUS);
+            Caller identity = new Caller(principal, connection.remoteAddress());
+            ClientCaller remote = new ClientCaller(client, identity, isProbe(target, connection, hello));
             target.loop().execute(() -> router.clientOpened(remote, share));
             Receiver checked = (group, packet) -> router.receivedFromClient(remote, group, client.fromClient(packet));
             return handler(target, caller, client, checked, () -> share.add(Resource.CHANNELS, -1));
@@ -229,13 +227,6 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
 
     private interface Receiver {
         void received(long group, Packet packet);
-    }
-
-    private static Connection atLevel(Connection inbound, int level) {
-        if (level < FeatureLevel.DETAILED_RESPONSES) {
-            return new LevelOneConnection(inbound);
-        }
-        return level < FeatureLevel.MACHINE_VERSIONS ? new UnversionedConnection(inbound) : inbound;
     }
 
     /**

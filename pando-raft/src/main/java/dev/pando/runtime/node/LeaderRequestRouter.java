@@ -1,28 +1,21 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.context.LeaderRequests;
-import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.leadership.LeadershipTransfers;
-import dev.pando.runtime.membership.WitnessAdmission;
 import dev.pando.runtime.read.ReadIndexBatcher;
 import dev.pando.runtime.read.ReadIndexHandler;
-import dev.pando.status.PeerReport;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the requests that only the leader can serve: read index, join, configuration change, leadership transfer and
@@ -118,20 +111,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
         }
     }
 
-    /** Forwards a join request. If the leader is too old to check the joining member's state machines, this one does. */
     private void forwardJoin(Packet.Join join, Consumer<Packet> reply) {
-        if (join.server().isWitness() && leaderLacks(FeatureLevel.WITNESSES)) {
-            MemberId leader = Objects.requireNonNull(node.core().leader());
-            String detail = WitnessAdmission.unsupportedBy(leader, components.peers.level(leader));
-            reply.accept(new Packet.Refused(join.requestId(), Rejections.invalid(detail)));
-            return;
-        }
-        boolean isLeaderOld = leaderLacks(FeatureLevel.MACHINE_REGISTRATIONS);
-        Packet.Refusal mismatch = isLeaderOld && join.machines() != null ? components.catalog.checkJoin(join) : null;
-        if (mismatch != null) {
-            reply.accept(new Packet.Refused(join.requestId(), mismatch));
-            return;
-        }
         forward(
                 join.forwarded(),
                 join.requestId(),
@@ -143,24 +123,13 @@ public final class LeaderRequestRouter implements LeaderRequests {
                         join.replaced(),
                         join.highestLevel(),
                         true,
-                        isLeaderOld ? null : forLeader(join.machines())),
+                        join.machines()),
                 20);
     }
 
-    private @Nullable List<Packet.MachineRef> forLeader(@Nullable List<Packet.MachineRef> machines) {
-        return machines != null && leaderLacks(FeatureLevel.MACHINE_VERSIONS)
-                ? MachineRegistry.atLevel(machines, FeatureLevel.MACHINE_REGISTRATIONS)
-                : machines;
-    }
-
     private void retire(Packet.Retire retire, Consumer<Packet> reply) {
-        Packet.Refusal tooOld = leaderLacks(FeatureLevel.MACHINE_ADMINISTRATION)
-                ? components.catalog.checkRetirement(retire.machine())
-                : null;
         if (node.isLeader()) {
             components.configChanges.retire(retire, reply);
-        } else if (tooOld != null) {
-            reply.accept(new Packet.Refused(retire.requestId(), tooOld));
         } else {
             forward(
                     retire.forwarded(),
@@ -169,12 +138,6 @@ public final class LeaderRequestRouter implements LeaderRequests {
                     id -> new Packet.Retire(id, retire.machine(), true),
                     20);
         }
-    }
-
-    private boolean leaderLacks(int featureLevel) {
-        MemberId leader = node.core().leader();
-        int level = leader == null ? 0 : components.peers.level(leader); // 0 if unknown
-        return level != 0 && level < featureLevel;
     }
 
     /**
@@ -299,21 +262,9 @@ public final class LeaderRequestRouter implements LeaderRequests {
                 response -> reply.accept(
                         response instanceof Packet.Refused
                                 ? components.statusPublisher.statusReply(status.requestId())
-                                : withOwnAlarm(response)),
+                                : response),
                 id -> new Packet.Status(id, true),
                 1);
-    }
-
-    /** A leader before release 0.5 knows no alarm, so this member adds what it knows to that leader's status. */
-    private Packet withOwnAlarm(Packet response) {
-        if (!(response instanceof Packet.StatusReply status)
-                || PeerReport.of(status).has(PeerReport.REPLACED_INDEX)) {
-            return response;
-        }
-        return new PeerReport.Builder()
-                .set(PeerReport.DISPUTES, components.alarm.disputes())
-                .set(PeerReport.CONFLICTS, components.conflictAlarm.conflicts())
-                .addTo(status);
     }
 
     private void forward(

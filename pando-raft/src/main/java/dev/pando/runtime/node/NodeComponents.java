@@ -199,8 +199,8 @@ public final class NodeComponents {
         catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
         voterChecks = new VoterChecks(node, health, alarm::isOutvoted);
         level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog);
-        validator =
-                new CommandValidator(node, registry, registrations, usage, health, level, versions, loops.codecCalls);
+        validator = new CommandValidator(
+                node, registry, registrations, usage, health, level, catalog, versions, loops.codecCalls);
         dialer = new PeerDialer(node, resources, level);
         conflictAlarm = new ConflictAlarm(node, resources, () -> pushReport(node));
         recoveryGuard = resources.environment().groupName() == null

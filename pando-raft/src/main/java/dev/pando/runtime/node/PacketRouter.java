@@ -3,7 +3,6 @@ package dev.pando.runtime.node;
 import dev.pando.access.AccessControl;
 import dev.pando.access.Permission;
 import dev.pando.core.Event;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.internal.Failures;
@@ -78,9 +77,6 @@ final class PacketRouter {
         if (member != null) {
             components.peers.addressStated(member, address);
             components.peers.inboundOpened(member, caller.process(), caller.level(), connection);
-            if (caller.level() < FeatureLevel.MACHINE_REGISTRATIONS) {
-                components.registrations.update(member, null);
-            }
         }
     }
 
@@ -349,7 +345,7 @@ final class PacketRouter {
     }
 
     private Packet forClient(ClientCaller client, Packet response) {
-        return gate.redact(client, isWitness ? WitnessGate.adapt(client, response) : withSlowQueries(client, response));
+        return gate.redact(client, withSlowQueries(client, response));
     }
 
     private Packet withSlowQueries(ClientCaller client, Packet response) {

@@ -1,12 +1,9 @@
 package dev.pando.runtime.node;
 
 import dev.pando.core.Event;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.argument.GroupNames;
-import dev.pando.runtime.context.EntryLimit;
-import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Quarantines;
@@ -20,9 +17,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.Collection;
-import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects {@link PeerConnections} to the rest of the node. When a connection to another member opens, fails or
@@ -63,7 +58,7 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
 
     @Override
     public void onConnected(MemberId member) {
-        sendRegistrations(member);
+        components.peers.send(member, new Packet.Registered(components.registry.refs()));
         components.level.connected(member);
         components.poller.reconnected(member);
         if (GroupNames.METADATA.equals(resources.environment().groupName())) {
@@ -76,13 +71,6 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         if (member.equals(node.core().leader())) {
             onLeaderReachable();
         }
-    }
-
-    /** Sends a member the list of the state machines that this member has registered. */
-    private void sendRegistrations(MemberId member) {
-        PeerConnections peers = components.peers;
-        List<Packet.MachineRef> own = MachineRegistry.atLevel(components.registry.refs(), peers.outboundLevel(member));
-        peers.sendIfSupported(member, new Packet.Registered(own), FeatureLevel.MACHINE_REGISTRATIONS);
     }
 
     /** Retries the requests that may have been lost with the previous connection to the leader. */
@@ -150,11 +138,6 @@ final class PeerWiring implements PeerConnections.Connector, PeerConnections.Lis
         return isRegistered
                 && node.core().canCommit()
                 && !peer.id().equals(node.core().leader());
-    }
-
-    @Override
-    public void onOlderMember(EntryLimit.@Nullable OlderMember member) {
-        node.entryLimit().setOlderMember(member);
     }
 
     @Override

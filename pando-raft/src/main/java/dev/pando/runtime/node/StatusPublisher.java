@@ -17,7 +17,6 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.internal.format.MemberState;
-import dev.pando.runtime.authorization.StatusRedaction;
 import dev.pando.runtime.catalog.MachineVersions;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.Notifier;
@@ -369,7 +368,7 @@ public final class StatusPublisher {
         if (requestId == StatusPoller.PING_ID) {
             return reply;
         }
-        return Attributes.addTo(access.isEnabled() ? StatusRedaction.forOlderMembers(reply) : reply, attributes);
+        return Attributes.addTo(reply, attributes);
     }
 
     private PeerReport.Builder healthReport() {

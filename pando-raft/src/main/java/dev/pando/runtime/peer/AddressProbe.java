@@ -1,6 +1,7 @@
 package dev.pando.runtime.peer;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
@@ -57,7 +58,8 @@ public final class AddressProbe implements ConnectionHandler {
         this.ownIncarnation = ownIncarnation;
         this.onResult = onResult;
         Answer timedOut = new Answer(null, false, false, false, "No process at that address responded in time.");
-        Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, cluster, null, member, 0, 0, ownIncarnation);
+        Hello hello = new Hello(
+                ProtocolLevel.BASELINE, Hello.LEVEL, cluster, null, member, 0, 0, ownIncarnation, "", Descent.NONE);
         this.connection = new ProbeConnection(
                 loop,
                 transport,

@@ -1,6 +1,5 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
@@ -14,8 +13,6 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
-import dev.pando.transport.codec.FrameBound;
-import dev.pando.transport.codec.FrameCodec;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -55,9 +52,6 @@ final class PeerConnection implements ConnectionHandler {
     private int priority;
     private int level;
     private long incarnation;
-
-    /** The largest payload that the latest connection carried. Only an older member states less than the maximum. */
-    private int maxEntryBytes = LogEntry.MAX_PAYLOAD_BYTES;
 
     /** The address of the last attempt, and when that attempt began. */
     private String dialledAddress = "";
@@ -109,16 +103,6 @@ final class PeerConnection implements ConnectionHandler {
     /** The highest protocol level that both ends support; 0 unless the connection is open. */
     int level() {
         return open ? level : 0;
-    }
-
-    int maxEntryBytes() {
-        return maxEntryBytes;
-    }
-
-    /** Returns whether the peer accepts a packet of this size on this connection. */
-    boolean carries(Packet packet) {
-        return maxEntryBytes == LogEntry.MAX_PAYLOAD_BYTES
-                || FrameCodec.length(packet) <= FrameBound.open(maxEntryBytes);
     }
 
     /** Returns the connection if it is open. */
@@ -303,7 +287,7 @@ final class PeerConnection implements ConnectionHandler {
     }
 
     boolean send(Packet packet) {
-        if (!open || connection == null || !carries(packet)) {
+        if (!open || connection == null) {
             return false;
         }
         if (peers.buffer(connection, packet)) {
@@ -352,10 +336,6 @@ final class PeerConnection implements ConnectionHandler {
             priority = welcome.priority();
             level = welcome.level();
             incarnation = welcome.incarnation();
-            if (welcome.maxEntryBytes() != 0) { // a member that is repairing its log states none
-                maxEntryBytes = welcome.maxEntryBytes();
-                peers.reportOlderMember();
-            }
             peers.incarnations.connected(server.id(), welcome.incarnation());
             peers.inbound.closeUnlessFrom(server.id(), welcome.incarnation());
             peers.listener.onConnected(server.id());

@@ -1,10 +1,8 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
-import dev.pando.runtime.context.EntryLimit;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.PeerLinks;
 import dev.pando.runtime.peer.InboundConnections.Inbound;
@@ -15,7 +13,6 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -79,9 +76,6 @@ public final class PeerConnections implements PeerLinks {
         /** A peer has rejected this process, because another one runs as the same member. May stop the node. */
         default void onDuplicate(Server peer) {}
 
-        /** Reports the older member with the lowest maximum entry size, connected or not; null if none is known. */
-        default void onOlderMember(EntryLimit.@Nullable OlderMember member) {}
-
         /** Recent messages to a member may have been lost. */
         default void onUnreachable(MemberId member) {}
 
@@ -126,21 +120,6 @@ public final class PeerConnections implements PeerLinks {
             }
         }
         statedAddresses.keySet().removeIf(member -> !outbound.containsKey(member) && inbound.from(member) == null);
-        reportOlderMember();
-    }
-
-    void reportOlderMember() {
-        listener.onOlderMember(outbound.values().stream()
-                .filter(peer -> peer.maxEntryBytes() < LogEntry.MAX_PAYLOAD_BYTES)
-                .min(Comparator.comparingInt(PeerConnection::maxEntryBytes))
-                .map(peer -> new EntryLimit.OlderMember(peer.server().address(), peer.maxEntryBytes()))
-                .orElse(null));
-    }
-
-    /** Returns false if the packet is too large for the connection that this member opens to an older member. */
-    public boolean carries(MemberId to, Packet packet) {
-        PeerConnection peer = outbound.get(to);
-        return peer == null || peer.carries(packet);
     }
 
     /** @param isCommitAwaited whether a client on another member may be waiting for the new commit index */
@@ -176,8 +155,8 @@ public final class PeerConnections implements PeerLinks {
             return;
         }
         // A member that has moved, or that was removed long ago and still requests votes, can be reached only over the
-        // connection that it opened. That connection also carries an entry that exceeds an older member's limit.
-        if (isOpen(message.to()) && carries(message.to(), packet)) {
+        // connection that it opened.
+        if (isOpen(message.to())) {
             send(message.to(), packet);
         } else if (supportsClusterLevel(message.to())) {
             sendInbound(message.to(), packet);
@@ -281,18 +260,6 @@ public final class PeerConnections implements PeerLinks {
     public boolean send(MemberId to, Packet packet) {
         PeerConnection peer = outbound.get(to);
         return peer != null && peer.send(packet);
-    }
-
-    /** Like {@link #send(MemberId, Packet)}, but sends nothing if the connection is below a protocol level. */
-    public boolean sendIfSupported(MemberId to, Packet packet, int level) {
-        PeerConnection peer = outbound.get(to);
-        return peer != null && peer.level() >= level && peer.send(packet);
-    }
-
-    /** Returns the protocol level of the connection that {@link #send} uses, or 0 if there is none. */
-    public int outboundLevel(MemberId to) {
-        PeerConnection peer = outbound.get(to);
-        return peer == null ? 0 : peer.level();
     }
 
     /** Sends over whichever connection there is to a member. */

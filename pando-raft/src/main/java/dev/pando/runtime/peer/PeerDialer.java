@@ -23,7 +23,6 @@ public final class PeerDialer {
     private final NodeContext node;
     private final NodeResources resources;
     private final ProtocolLevelManager levels;
-    private final OlderMemberHandshakes handshakes = new OlderMemberHandshakes();
 
     public PeerDialer(NodeContext node, NodeResources resources, ProtocolLevelManager levels) {
         this.node = node;
@@ -63,23 +62,19 @@ public final class PeerDialer {
 
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
         Transport transport = resources.environment().transport();
-        return handshakes.connect(
-                address,
-                hello,
-                handler,
-                (stated, events) -> transport.connect(address, stated, LoopHandlers.on(node.loop(), events)));
+        return transport.connect(address, hello, LoopHandlers.on(node.loop(), handler));
     }
 
     /**
      * Builds this member's handshake. Only an admitted member requires the cluster's protocol level; a joiner may also
-     * be redirected by an older member.
+     * be redirected by a member of the previous release.
      *
      * @param sender this member; null if it is not known to belong to the cluster yet
      * @param expected the member expected at the address; null for any
      */
     public Hello hello(@Nullable MemberId sender, @Nullable MemberId expected) {
         return new Hello(
-                sender == null ? ProtocolLevel.LOWEST : levels.current(),
+                sender == null ? ProtocolLevel.BASELINE : Math.max(ProtocolLevel.BASELINE, levels.current()),
                 levels.highest(),
                 node.cluster(),
                 sender,

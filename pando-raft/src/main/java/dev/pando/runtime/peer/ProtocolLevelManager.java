@@ -10,23 +10,27 @@ import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.context.NodeContext;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the cluster's protocol level: the version of the messages and log entries that members may use. On the leader,
- * it raises the level once all members support a higher one; beyond {@code NodeConfig.automaticLevel}, only on demand.
- * It disconnects members that do not support the current
- * level. Runs on the node's loop, except where a method says otherwise.
+ * Tracks the cluster's protocol level: the version of the messages and log entries that members may use. It
+ * disconnects members that do not support the current level. On the leader, it raises the level:
+ *
+ * <ul>
+ *   <li>To the {@link ProtocolLevel#BASELINE} at once, even if members are down. No member below it could connect.
+ *   <li>To the level that the state machines ask for, once all members are connected and support it.
+ *   <li>To the level that a command needs, on {@link #demand}.
+ * </ul>
+ *
+ * <p>Runs on the node's loop, except where a method says otherwise.
  */
 public final class ProtocolLevelManager {
     private final NodeContext node;
     private final PeerConnections peers;
     private final int highest;
-    private final int base;
     private final Catalog catalog;
 
     private volatile int current;
@@ -38,7 +42,7 @@ public final class ProtocolLevelManager {
     /** Provides the list of the cluster's state machines, which is recorded together with a new level. */
     public interface Catalog {
         /** Returns the state machines for a higher level, or null while the level must not rise. */
-        @Nullable List<CatalogEntry> forLevel(int level);
+        @Nullable List<CatalogEntry> forHigherLevel();
     }
 
     /**
@@ -48,7 +52,6 @@ public final class ProtocolLevelManager {
         this.node = node;
         this.peers = peers;
         this.highest = highest;
-        this.base = node.config().baseLevel();
         this.catalog = catalog;
         this.current = node.configuration().level();
         this.committed = node.committedLevel();
@@ -86,42 +89,34 @@ public final class ProtocolLevelManager {
         }
     }
 
+    /** Raises the level if that is due. Also called before an append, so that even the first one is applied at it. */
     public void tick() {
         int due = dueLevel();
         if (due > current) {
-            raise(due);
-        } else if (current < base && node.isLeader()) {
-            raise(base);
+            raise(due, /* allowsUnresponsive= */ due == ProtocolLevel.BASELINE);
         }
     }
 
-    /** Raises the level ahead of the next tick, so that even the first command after a start is applied at it. */
-    public void beforeAppend() {
-        int due = dueLevel();
-        if (due > current) {
-            raise(due);
-        }
-    }
-
-    /** Returns false if a quiescent group must wake, because its fleet now allows a higher level. */
+    /** Returns false if a quiescent group must wake, because a higher level is due. */
     public boolean isIdle() {
         return current < FeatureLevel.MACHINE_CATALOG || dueLevel() <= current;
     }
 
-    /** Returns the level that the application's state machines ask for and all members support; 0 if none is due. */
+    /**
+     * Returns the level that this member, as the leader, should raise the cluster to. A witness leaves that to others.
+     */
     private int dueLevel() {
-        int supported = Math.min(highest, node.config().wantedLevel());
-        if (supported <= current || !node.isLeader()) {
-            return 0;
+        if (current >= Math.min(highest, node.config().wantedLevel())
+                || !node.isLeader()
+                || node.config().isWitness()) {
+            return current;
         }
+        int supported = highest;
         for (FollowerStatus follower : node.core().followers()) {
-            supported = Math.min(supported, peers.level(follower.member()));
+            boolean isResponsive = node.isResponsive(follower.member());
+            supported = Math.min(supported, isResponsive ? peers.level(follower.member()) : ProtocolLevel.BASELINE);
         }
-        if (supported <= current) {
-            return 0;
-        }
-        int automatic = node.config().automaticLevel(supported);
-        return automatic >= FeatureLevel.MACHINE_VERSIONS ? automatic : 0;
+        return node.config().automaticLevel(supported);
     }
 
     public void connected(MemberId member) {
@@ -131,47 +126,36 @@ public final class ProtocolLevelManager {
 
     /**
      * Raises the level for a command, at once unless another change is in progress. A member that is down counts with the
-     * level that it last had, because a quota may be needed most during an outage. Called on the leader.
+     * level that it last had, because a command may be needed most during an outage. Called on the leader.
      *
      * @return whether all members support the level
      */
     public boolean demand(int level) {
-        Set<MemberId> others = new TreeSet<>();
-        int common = current < ProtocolLevel.AUTOMATIC ? current : highest;
+        int common = highest;
         for (FollowerStatus follower : node.core().followers()) {
-            others.add(follower.member());
             common = Math.min(common, lastKnown(follower.member()));
         }
         if (common >= level) {
-            node.request(
-                    id -> new Event.RaiseLevel(
-                            id, level, others, Objects.requireNonNull(catalog.forLevel(level)), true),
-                    outcome -> {
-                        // If the core rejects the change, the command's sender retries.
-                    });
+            raise(level, /* allowsUnresponsive= */ true);
         }
         return common >= level;
     }
 
     /** Returns the level that a member supports, or supported when it was last connected; 0 if that is unknown. */
-    public int lastKnown(MemberId member) {
-        int connected = member.equals(node.self()) ? highest : peers.level(member);
+    private int lastKnown(MemberId member) {
+        int connected = peers.level(member);
         return connected != 0 ? connected : lastLevels.getOrDefault(member, 0);
     }
 
-    private void raise(int automatic) {
-        Set<MemberId> others = new TreeSet<>();
-        int common = automatic;
-        for (FollowerStatus follower : node.core().followers()) {
-            others.add(follower.member());
-            common = Math.min(common, peers.level(follower.member()));
+    private void raise(int level, boolean allowsUnresponsive) {
+        List<CatalogEntry> machines = catalog.forHigherLevel();
+        if (machines == null) {
+            return;
         }
-        List<CatalogEntry> machines = common > current ? catalog.forLevel(common) : null;
-        if (machines != null) {
-            int next = common;
-            node.request(id -> new Event.RaiseLevel(id, next, others, machines), outcome -> {
-                // If the core rejects the change, the next tick retries it.
-            });
-        }
+        Set<MemberId> followers =
+                node.core().followers().stream().map(FollowerStatus::member).collect(Collectors.toSet());
+        node.request(id -> new Event.RaiseLevel(id, level, followers, machines, allowsUnresponsive), outcome -> {
+            // If the core rejects the change, the next tick or the command's sender retries it.
+        });
     }
 }

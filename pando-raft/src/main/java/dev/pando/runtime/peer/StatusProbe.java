@@ -1,6 +1,7 @@
 package dev.pando.runtime.peer;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ProbeConnection;
@@ -48,7 +49,17 @@ public final class StatusProbe implements ConnectionHandler {
 
     /** Returns the handshake of a client that needs no grant to see the status, because it is a member's process. */
     public static Hello hello(long incarnation) {
-        return new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 0, 0, incarnation);
+        return new Hello(
+                ProtocolLevel.BASELINE,
+                Hello.LEVEL,
+                ClusterId.UNKNOWN,
+                null,
+                null,
+                0,
+                0,
+                incarnation,
+                "",
+                Descent.NONE);
     }
 
     /** Ends the probe without calling back. */

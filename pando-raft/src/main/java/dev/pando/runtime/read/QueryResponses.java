@@ -1,7 +1,6 @@
 package dev.pando.runtime.read;
 
 import dev.pando.MachineHaltedException;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.runtime.context.Rejections;
@@ -10,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the packets that answer a query, at the protocol level of its client. Stateless. */
+/** Builds the packets that answer a query. Stateless. */
 final class QueryResponses {
     /** Small enough that a client on a slow link receives a packet before it considers the member unresponsive. */
     private static final int CHUNK_BYTES = 32 << 10;
@@ -20,24 +19,20 @@ final class QueryResponses {
     static List<Packet> of(Packet.Query query, QueryOutcome outcome, int maxEntryBytes) {
         RuntimeException failure = outcome.failure();
         if (failure != null) {
-            return hasTarget(query)
-                    ? List.of(QueryFailures.toPacket(query.requestId(), failure))
-                    : invalid(query, QueryFailures.describe("The query", failure));
+            return List.of(QueryFailures.toPacket(query.requestId(), failure));
         }
         byte[] result = outcome.result();
         if (result == null) {
-            return hasTarget(query)
-                    ? List.of(new Packet.QueryNull(query.requestId()))
-                    : invalid(query, "The state machine returned a null result, which needs protocol level 2.");
+            return List.of(new Packet.QueryNull(query.requestId()));
         }
-        int maxBytes = hasTarget(query) ? Packet.Query.maxBytes(maxEntryBytes) : Packet.QueryReply.MAX_BYTES;
+        int maxBytes = Packet.Query.maxBytes(maxEntryBytes);
         if (result.length > maxBytes) {
             return invalid(
                     query,
                     "The query result is " + result.length + " bytes, which exceeds the limit of " + maxBytes
                             + " bytes for a response. Query less data at a time.");
         }
-        return hasTarget(query) && result.length > CHUNK_BYTES
+        return result.length > CHUNK_BYTES
                 ? chunks(query.requestId(), result)
                 : List.of(new Packet.QueryReply(query.requestId(), result));
     }
@@ -46,7 +41,7 @@ final class QueryResponses {
     static List<Packet> notRun(Packet.Query query, Throwable reason) {
         Packet.Refusal rejection = Rejections.of(reason);
         return List.of(
-                hasTarget(query) && reason instanceof MachineHaltedException halted
+                reason instanceof MachineHaltedException halted
                         ? new Packet.QueryHalted(query.requestId(), halted.index(), rejection.detail())
                         : new Packet.Refused(query.requestId(), rejection));
     }
@@ -64,11 +59,6 @@ final class QueryResponses {
 
     static List<Packet> invalid(Packet.Query query, String why) {
         return List.of(Rejections.response(query.requestId(), Packet.Refusal.Code.INVALID, why));
-    }
-
-    /** A client states the target exactly if its connection supports {@link FeatureLevel#MACHINE_TARGETS}. */
-    private static boolean hasTarget(Packet.Query query) {
-        return query.target() != null;
     }
 
     private static List<Packet> chunks(long requestId, byte[] result) {

@@ -108,7 +108,7 @@ public final class AlarmRequests {
         }
         conflicts.giveUpPredecessors(() -> {
             MemberId leader = node.core().leader();
-            if (leader != null && !node.isLeader() && !request.forwarded() && settlesAlarms(leader)) {
+            if (leader != null && !node.isLeader() && !request.forwarded()) {
                 forward(leader, request, response -> reply.accept(new Packet.Done(request.requestId())));
             } else {
                 reply.accept(new Packet.Done(request.requestId()));
@@ -127,12 +127,10 @@ public final class AlarmRequests {
             if (request.forwarded() || leader == null || poller.ofLeader() == null) {
                 return node.rejections().noLeader();
             }
-            if (settlesAlarms(leader)) {
-                forward(leader, request, reply);
-                return null;
-            }
+            forward(leader, request, reply);
+            return null;
         }
-        return dismissEverywhere(request, reply); // under an older leader, a follower does this for the peers it polls
+        return dismissEverywhere(request, reply);
     }
 
     private @Nullable Refusal dismissEverywhere(SettleAlarm request, Consumer<Packet> reply) {
@@ -169,9 +167,6 @@ public final class AlarmRequests {
         if (poller.of(member) == null || !peers.isOpen(member)) {
             poller.pollSoon(member);
             return busy("It does not respond. Start it first.");
-        }
-        if (!settlesAlarms(member)) {
-            return invalid("It runs a release before 0.5. Upgrade it, or replace the member.");
         }
         forward(member, request, reply);
         return null;
@@ -239,12 +234,6 @@ public final class AlarmRequests {
                     done.complete(null);
                 })));
         return done;
-    }
-
-    /** An older member would close the connection on this request. */
-    private boolean settlesAlarms(MemberId member) {
-        PeerReport report = poller.of(member);
-        return report != null && report.has(PeerReport.REPLACED_INDEX);
     }
 
     private void forward(MemberId member, SettleAlarm request, Consumer<Packet> reply) {

@@ -9,7 +9,6 @@ import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.peer.LoopHandlers;
-import dev.pando.runtime.peer.OlderMemberHandshakes;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
@@ -49,7 +48,6 @@ public final class StartupRepair {
     private final LogRepair repair;
     private final RepairPeerSelector peers;
     private final Hello hello;
-    private final OlderMemberHandshakes handshakes = new OlderMemberHandshakes();
     private final long timeoutNanos;
     private final long maxBufferedBytes;
     private final StartupRepairAcceptor acceptor;
@@ -270,11 +268,7 @@ public final class StartupRepair {
     }
 
     private Connection dial(String address, ConnectionHandler handler) {
-        return handshakes.connect(
-                address,
-                hello,
-                handler,
-                (stated, events) -> environment.transport().connect(address, stated, LoopHandlers.on(loop, events)));
+        return environment.transport().connect(address, hello, LoopHandlers.on(loop, handler));
     }
 
     /** Tracks the progress of a {@link RangeFetch}, and continues or ends the repair when the fetch finishes. */

@@ -101,12 +101,10 @@ public final class SnapshotInstaller {
         loadsInFlight++;
         resources.loops().snapshots.execute(() -> {
             AppliedState state;
-            boolean hasStateMachines;
             try (SnapshotStore.Reader reader = resources.store().snapshots().open()) {
                 SnapshotPoint point = Objects.requireNonNull(reader).snapshot().point();
                 SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
                 state = AppliedState.of(point, in.sessions());
-                hasStateMachines = in.hasStateMachines();
             } catch (IOException e) {
                 corruption.found(e, () -> {
                     loadsInFlight--;
@@ -114,14 +112,14 @@ public final class SnapshotInstaller {
                 });
                 return;
             }
-            node.loop().execute(() -> loaded(state, hasStateMachines));
+            node.loop().execute(() -> loaded(state));
         });
     }
 
-    private void loaded(AppliedState state, boolean hasStateMachines) {
+    private void loaded(AppliedState state) {
         loadsInFlight--;
         if (!node.isStopped() && pending == null && loadsInFlight == 0) {
-            listener.installed(state, hasStateMachines);
+            listener.installed(state);
             applier.resumeAfter(state.point().index());
         }
     }

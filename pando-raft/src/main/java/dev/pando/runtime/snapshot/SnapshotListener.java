@@ -14,9 +14,8 @@ public interface SnapshotListener {
     /**
      * A snapshot's state replaces that of all entries up to its index.
      *
-     * @param hasStateMachines whether the snapshot holds state machines rather than a raw log's events
      */
-    void installed(AppliedState state, boolean hasStateMachines);
+    void installed(AppliedState state);
 
     /** Files that the log no longer needs were deleted, so a write that failed on a full disk may succeed now. */
     void diskSpaceFreed();

@@ -172,10 +172,7 @@ public final class InitialFilesComparison {
 
     private boolean hasSameOrigin(HostedMachine<?, ?> machine, OriginReport report) {
         Origin origin = report.originOf(machine);
-        if (origin == null) { // a member of 0.3 cannot take part
-            return !report.isSent() && node.configuration().level() < FeatureLevel.MACHINE_VERSIONS;
-        }
-        return !origin.conflictsWith(machine.origin());
+        return origin != null && !origin.conflictsWith(machine.origin());
     }
 
     /** Notes which member leads. Called on the node's loop. */

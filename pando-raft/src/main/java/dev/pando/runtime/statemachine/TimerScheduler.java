@@ -3,7 +3,6 @@ package dev.pando.runtime.statemachine;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import java.util.Map;
@@ -90,7 +89,7 @@ public final class TimerScheduler {
     }
 
     private void fire(int machine) {
-        if (node.configuration().level() >= FeatureLevel.TIMER_ENTRIES && validator.acceptTimer(machine)) {
+        if (validator.acceptTimer(machine)) {
             long index = node.propose(new Proposal(EntryKind.NOOP, 0, 0, machine, new byte[0]));
             if (index != 0) {
                 timerIndex = index;

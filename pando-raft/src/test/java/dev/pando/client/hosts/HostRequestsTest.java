@@ -7,6 +7,7 @@ import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.runtime.ManualLoop;
@@ -20,6 +21,7 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -43,7 +45,18 @@ final class HostRequestsTest {
         pass(1);
         ScriptedChannel channel = channels.get(channels.size() - 1);
         channel.handler.opened(
-                channel, new Verdict.Welcome(2, ClusterId.UNKNOWN, new MemberId(1, 1), 1, incarnation, 0));
+                channel,
+                new Verdict.Welcome(
+                        2,
+                        ClusterId.UNKNOWN,
+                        new MemberId(1, 1),
+                        1,
+                        incarnation,
+                        0,
+                        0,
+                        Descent.NONE,
+                        1,
+                        Optional.empty()));
         pass(0);
         return channel;
     }
@@ -62,23 +75,23 @@ final class HostRequestsTest {
     }
 
     @Test
-    void olderHostReceivesNoFleetMessage() {
-        CompletableFuture<?> change = requests.call("h:1", new Request.Keep(1));
-        accept(1);
-        requests.locate("h:1", "g");
-        accept(1);
-
-        assertThat(sent).containsExactly(new HostPacket.Locate("g"));
-        assertThatThrownBy(() -> change.getNow(null)).hasMessageContaining("must be upgraded");
-    }
-
-    @Test
     void fleetChangeWhoseResponseIsLostIsNotSentAgain() {
         CompletableFuture<?> change = requests.call("h:1", new Request.Keep(1));
         pass(0);
         ScriptedChannel channel = channels.get(0);
         channel.handler.opened(
-                channel, new Verdict.Welcome(2, HostPacket.SUPPORTS_FLEETS, new MemberId(1, 1), 1, 1, 0));
+                channel,
+                new Verdict.Welcome(
+                        2,
+                        HostPacket.SUPPORTS_FLEETS,
+                        new MemberId(1, 1),
+                        1,
+                        1,
+                        0,
+                        0,
+                        Descent.NONE,
+                        1,
+                        Optional.empty()));
         channel.lose();
         pass(10);
 
@@ -113,7 +126,10 @@ final class HostRequestsTest {
         CompletableFuture<?> sentRequest = requests.locate("h:1", "g");
         pass(0);
         ScriptedChannel channel = channels.get(0);
-        channel.handler.opened(channel, new Verdict.Welcome(2, ClusterId.UNKNOWN, new MemberId(1, 1), 1, 1, 0, 20_000));
+        channel.handler.opened(
+                channel,
+                new Verdict.Welcome(
+                        2, ClusterId.UNKNOWN, new MemberId(1, 1), 1, 1, 0, 20_000, Descent.NONE, 1, Optional.empty()));
         CompletableFuture<?> withoutChannel = requests.locate("h:1", "g");
 
         pass(39);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.client.VirtualLoop;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.internal.channel.Channel;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -30,10 +32,12 @@ import org.jspecify.annotations.Nullable;
 final class MuxWorld {
     static final MemberId MEMBER = new MemberId(1, 2);
     static final ClusterId CLUSTER = new ClusterId(7, 8);
-    static final Hello MEMBER_HELLO = new Hello(1, 2, CLUSTER, MEMBER, null, 1 << 20, 1_000, 8);
-    static final Verdict.Welcome WELCOME = new Verdict.Welcome(2, CLUSTER, MEMBER, 1 << 20, 9, 10, 1_000);
+    static final Hello MEMBER_HELLO =
+            new Hello(Hello.LEVEL, Hello.LEVEL, CLUSTER, MEMBER, null, 1 << 20, 1_000, 8, "", Descent.NONE);
+    static final Verdict.Welcome WELCOME =
+            new Verdict.Welcome(2, CLUSTER, MEMBER, 1 << 20, 9, 10, 1_000, Descent.NONE, 1 << 20, Optional.empty());
     static final Packet HEARTBEAT =
-            new Packet.Raft(new Message.AppendRequest(MEMBER, MEMBER, 1, 0, 0, List.of(), 0, 1));
+            new Packet.Raft(new Message.AppendRequest(MEMBER, MEMBER, 1, 0, 0, List.of(), 0, 1, false));
 
     final ManualScheduler scheduler = new ManualScheduler();
     final MemoryNetwork network;

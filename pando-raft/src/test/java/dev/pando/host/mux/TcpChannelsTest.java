@@ -2,6 +2,7 @@ package dev.pando.host.mux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ThreadEventLoop;
@@ -101,7 +102,8 @@ final class TcpChannelsTest {
         host.channels("g").listen("", acceptor);
         Transport asClient = tcp(TcpOptions.builder().tls(authority.client().in(directory, "client", authority)));
         Multiplexer client = keep(Multiplexer.forClient(asClient, TcpChannelsTest::loop));
-        Hello joiner = new Hello(1, 2, MuxWorld.CLUSTER, null, null, 1 << 20, 1_000, 8);
+        Hello joiner =
+                new Hello(Hello.LEVEL, Hello.LEVEL, MuxWorld.CLUSTER, null, null, 1 << 20, 1_000, 8, "", Descent.NONE);
 
         for (Hello hello : List.of(MuxWorld.MEMBER_HELLO, joiner)) {
             assertThat(reason(outcome(client, address, hello)))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
@@ -23,7 +24,7 @@ final class RemotePrincipalTest {
     private static final MemberId MEMBER = new MemberId(1, 2);
 
     private static Hello hello(@Nullable MemberId sender, int maxEntryBytes) {
-        return new Hello(1, 1, new ClusterId(3, 4), sender, null, maxEntryBytes, 0, 5);
+        return new Hello(1, 1, new ClusterId(3, 4), sender, null, maxEntryBytes, 0, 5, "", Descent.NONE);
     }
 
     /** Builds a packet whose fields are zero, null or the given flag. */

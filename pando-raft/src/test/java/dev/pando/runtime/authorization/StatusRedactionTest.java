@@ -16,8 +16,8 @@ final class StatusRedactionTest {
     private static final MemberId SELF = new MemberId(0, 1);
     private static final String CAUSE = "a secret entry";
 
-    private static Packet.StatusReply statusWithPeerAt(int level) {
-        Packet.MemberStatus peer = new Packet.MemberStatus(new MemberId(0, 2), "b:1", "voter", "ok", 1, 0, 0, level);
+    private static Packet.StatusReply statusWithFailures() {
+        Packet.MemberStatus peer = new Packet.MemberStatus(new MemberId(0, 2), "b:1", "voter", "ok", 1, 0, 0, 6);
         Packet.Vitals vitals = new Packet.Vitals(
                 Map.of(),
                 List.of(
@@ -35,15 +35,9 @@ final class StatusRedactionTest {
 
     @Test
     void onlyACallerThatMayReadSeesTheCause() {
-        Packet.StatusReply status = statusWithPeerAt(5);
+        Packet.StatusReply status = statusWithFailures();
 
         assertThat(StatusRedaction.apply(status, machine -> true)).isEqualTo(status);
         assertFailureWithoutCause(StatusRedaction.apply(status, machine -> false));
-    }
-
-    @Test
-    void causeIsLeftOutWhileAnOlderMemberMayForwardIt() {
-        assertThat(StatusRedaction.forOlderMembers(statusWithPeerAt(5))).isEqualTo(statusWithPeerAt(5));
-        assertFailureWithoutCause(StatusRedaction.forOlderMembers(statusWithPeerAt(4)));
     }
 }

@@ -8,6 +8,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.TestOptions;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The public start methods, at an address that a member of another cluster dials as soon as it is bound. */
 @Tag("real-clock")
 final class AddressWatchTest {
-    private static final Hello OF_MEMBER =
-            new Hello(1, 2, new ClusterId(1, 2), new MemberId(3, 4), new MemberId(5, 6), 1, 1_000, 7, "b:1");
+    private static final Hello OF_MEMBER = new Hello(
+            1, 2, new ClusterId(1, 2), new MemberId(3, 4), new MemberId(5, 6), 1, 1_000, 7, "b:1", Descent.NONE);
 
     @TempDir
     Path folder;

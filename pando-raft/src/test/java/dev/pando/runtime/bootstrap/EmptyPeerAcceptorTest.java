@@ -7,14 +7,16 @@ import dev.pando.AccessStatus;
 import dev.pando.Raft;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Verdict;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class EmptyPeerAcceptorTest {
-    private static final Hello PROBE = new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 7);
+    private static final Hello PROBE = new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 7, "", Descent.NONE);
 
     private final NodeConfig config =
             new NodeConfig(toNodeOptions(Raft.options().peers("a:1,b:1")), CoreOptions.DEFAULT, 2);
@@ -30,7 +32,8 @@ final class EmptyPeerAcceptorTest {
     @Test
     void aPeerLearnsThatThisOneIsEmptyAndAClientWhatItWaitsFor() {
         assertThat(greet(PROBE, null))
-                .isEqualTo(new Verdict.Welcome(2, ClusterId.UNKNOWN, plan.emptyId("a:1"), 0, 1, 0));
+                .isEqualTo(new Verdict.Welcome(
+                        2, ClusterId.UNKNOWN, plan.emptyId("a:1"), 0, 1, 0, 0, Descent.NONE, 0, Optional.empty()));
         assertThat(greet(Hello.client(ClusterId.UNKNOWN), null))
                 .isEqualTo(new Verdict.Refusal(
                         Verdict.Code.CLOSED, "The member belongs to no cluster yet. It waits for b:1."));

@@ -43,7 +43,7 @@ final class Instance<R> {
     }
 
     List<Packet.Checksums> packetsAfter(long index) {
-        List<Packet.Checksums> packets = checksums.reportAfter(index).toPackets("m", 1, index == 0, true);
+        List<Packet.Checksums> packets = checksums.reportAfter(index).toPackets("m", 1, index == 0);
         assertThat(packets).allMatch(packet -> packet.checkpoints().size() <= Packet.Checksums.MAX_CHECKPOINTS);
         return packets;
     }

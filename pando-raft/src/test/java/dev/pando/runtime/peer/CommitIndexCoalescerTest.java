@@ -87,7 +87,7 @@ final class CommitIndexCoalescerTest {
         for (int i = 1; i <= entries; i++) {
             carried.add(LogEntry.encode(0, previous + i, term, 1, Proposal.data(new byte[1])));
         }
-        return new AppendRequest(LEADER, to, term, previous, term, carried, commit, round);
+        return new AppendRequest(LEADER, to, term, previous, term, carried, commit, round, false);
     }
 
     private static AppendRequest commitUpdate(MemberId to, long previous, long commit) {

@@ -10,6 +10,7 @@ import dev.pando.core.RaftCore;
 import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
@@ -29,6 +30,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +41,8 @@ final class PeerConnectionsTest {
     private static final Server OTHER = new Server(new MemberId(2, 0), "other:1");
     private static final CloseReason DIAL_FAILED = new CloseReason(CloseReason.Kind.UNREACHABLE, "The dial failed.");
 
-    private static final Verdict.Welcome WELCOME = new Verdict.Welcome(1, new ClusterId(1, 1), OTHER.id(), 0, 7, 0);
+    private static final Verdict.Welcome WELCOME =
+            new Verdict.Welcome(1, new ClusterId(1, 1), OTHER.id(), 0, 7, 0, 0, Descent.NONE, 0, Optional.empty());
 
     private final ManualLoop loop = new ManualLoop();
     private final List<Attempt> attempts = new ArrayList<>();

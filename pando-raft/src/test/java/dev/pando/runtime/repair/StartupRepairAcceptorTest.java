@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.storage.LogRepair;
@@ -66,7 +67,7 @@ final class StartupRepairAcceptorTest {
                 throw new AssertionError("The connection must stay open.");
             }
         };
-        acceptor.accepted(connection, new Hello(1, level, CLUSTER, null, null, 1 << 20, 1_000, 2))
+        acceptor.accepted(connection, new Hello(1, level, CLUSTER, null, null, 1 << 20, 1_000, 2, "", Descent.NONE))
                 .received(connection, 7, new Packet.ReadStored(5, 1, 1));
         loop.runUntil(0);
         assertThat(sent).hasSize(1);

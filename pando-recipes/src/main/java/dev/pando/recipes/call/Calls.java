@@ -129,7 +129,10 @@ public final class Calls {
         return failure instanceof AccessDeniedException || isClusterGone(failure);
     }
 
-    /** Returns whether the cluster may have rejected a command for its protocol level, so that an older one may work. */
+    /**
+     * Returns whether the cluster may have rejected a command for its protocol level, so that an older one may work. A
+     * leader of release 0.7 stays below level 6 while a member is down that it has never reached.
+     */
     public static boolean allowsFallback(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof NotDoneException && !(cause instanceof AccessDeniedException);

@@ -1,6 +1,5 @@
 package dev.pando.recipes.counter;
 
-import dev.pando.recipes.call.NewerFeature;
 import dev.pando.recipes.wire.CompactCodec;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -58,7 +57,7 @@ public sealed interface CounterCommand {
                 case 'a' -> new Add(in.readLong());
                 case 'c' -> new CompareAndSet(in.readLong(), in.readLong());
                 case 'r' -> new Read();
-                default -> throw NewerFeature.unknownCommandType("counter", kind);
+                default -> throw new IOException("Unknown counter command type " + kind + ".");
             };
         }
     }

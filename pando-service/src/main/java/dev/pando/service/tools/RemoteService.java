@@ -92,14 +92,6 @@ public final class RemoteService {
 
     /** @throws IllegalArgumentException if the member has found a mistake in the query */
     public JsonNode run(BuiltIn query, Consistency consistency) {
-        try {
-            return BuiltIn.decodeResult(queries.read(Frame.encode(query), consistency));
-        } catch (NotDoneException e) {
-            if (String.valueOf(e.getMessage()).contains(Frame.MALFORMED)) {
-                throw new NotDoneException("The member runs a release of Pando before 0.6, which cannot describe its"
-                        + " services. Upgrade it, or connect to a member that is upgraded.");
-            }
-            throw e;
-        }
+        return BuiltIn.decodeResult(queries.read(Frame.encode(query), consistency));
     }
 }

@@ -14,7 +14,6 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.FailureCause;
@@ -340,9 +339,11 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         List<SimulatedMachine> members = running().stream()
                 .filter(machine -> committed.contains(memberOn(machine).self().id()))
                 .toList();
-        int common =
-                members.stream().mapToInt(SimulatedMachine::highestLevel).min().orElse(committed.level());
-        return committed.level() >= Math.min(common, ProtocolLevel.AUTOMATIC)
+        int common = members.stream()
+                .mapToInt(machine -> Math.min(machine.highestLevel(), machine.baseLevel()))
+                .min()
+                .orElse(committed.level());
+        return committed.level() >= common
                 || members.size() < committed.servers().size();
     }
 

@@ -12,7 +12,7 @@ import java.util.Set;
  * leaving the remaining older ones as they are.
  */
 final class Versions {
-    private static final int OLDER = ProtocolLevel.AUTOMATIC - 1;
+    private static final int OLDER = ProtocolLevel.BASELINE;
     private static final int NEWER = ProtocolLevel.HIGHEST;
 
     private int olderPerMille;
@@ -46,6 +46,7 @@ final class Versions {
         if (olderPerMille == 0 || isOver) {
             return;
         }
+        machine.setBaseLevel(NEWER);
         boolean isOlder = machine.processes() == 0 || random.happens(olderPerMille);
         machine.setHighestLevel(isOlder && !upgraded.contains(machine) ? OLDER : NEWER);
     }
@@ -59,6 +60,7 @@ final class Versions {
     void upgrade(SimulatedMachine machine) {
         upgraded.add(machine);
         machine.setHighestLevel(NEWER);
+        machine.setBaseLevel(NEWER);
     }
 
     /** Ends downgrades, and returns whether all members should now be upgraded. */

@@ -183,8 +183,6 @@ public enum Situation {
     BATCH_DISCARDED,
     /** A command was applied while a concurrent read was open. */
     READ_OVERLAPPED_COMMAND,
-    /** A state machine restored a snapshot that was written below protocol level 3. */
-    STREAM_IMPORTED,
 
     // The rest need hosts.
 
@@ -374,7 +372,7 @@ public enum Situation {
     private static final Set<Situation> OF_FLEET_OPERATORS = EnumSet.range(FLEET_REBUILT, FLEET_REMEDY_APPLIED);
 
     private static final Set<Situation> OF_WITNESSES = EnumSet.range(WITNESS_ELECTED, RECOVERED_FROM_WITNESS);
-    private static final Set<Situation> OF_FILES = EnumSet.range(OPENED_FROM_CHECKPOINT, STREAM_IMPORTED);
+    private static final Set<Situation> OF_FILES = EnumSet.range(OPENED_FROM_CHECKPOINT, READ_OVERLAPPED_COMMAND);
     private static final Set<Situation> OF_FLEETS = EnumSet.range(OPERATION_INHERITED, HOST_REPLACED);
     private static final Set<Situation> OF_STANDALONE_HOSTS = EnumSet.of(REPLICA_DISCARDED);
 

@@ -176,7 +176,6 @@ final class FileMachine<C, R> implements FileStateMachine<C, R>, ConcurrentQuery
     public void restore(InputStream in) throws IOException {
         checkBetweenBatches();
         state.restore(in);
-        reached.reached(Situation.STREAM_IMPORTED);
     }
 
     private void checkBetweenBatches() {

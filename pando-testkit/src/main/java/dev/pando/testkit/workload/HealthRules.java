@@ -4,7 +4,6 @@ import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;
@@ -144,7 +143,7 @@ final class HealthRules implements Observer {
         long fullVoters =
                 committed.voters().stream().filter(voter -> !voter.isWitness()).count();
         boolean canOutvoteLeader = 2 * successors > fullVoters;
-        return canOutvoteLeader && committed.level() >= FeatureLevel.DIVERGENCE_CHECKS;
+        return canOutvoteLeader;
     }
 
     private void checkDoesNotLeadAgain(SimulatedMachine oldLeader, LocalMember member, Mistakes.Waiter waiter) {

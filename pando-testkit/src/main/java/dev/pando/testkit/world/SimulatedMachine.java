@@ -54,6 +54,7 @@ public final class SimulatedMachine {
 
     private long heapBytes = 1 << 30;
     private int highestLevel = ProtocolLevel.HIGHEST;
+    private int baseLevel = ProtocolLevel.BASELINE;
     private UnaryOperator<RaftOptions> tuning = UnaryOperator.identity();
     private boolean isWitness;
     private int processes;
@@ -157,6 +158,17 @@ public final class SimulatedMachine {
     /** Sets the highest protocol level that the process supports, from its next start. */
     public void setHighestLevel(int level) {
         highestLevel = level;
+    }
+
+    /**
+     * Sets the {@linkplain dev.pando.runtime.env.Environment#baseLevel base level} of the process, from its next start.
+     */
+    public void setBaseLevel(int level) {
+        baseLevel = level;
+    }
+
+    public int baseLevel() {
+        return baseLevel;
     }
 
     /** Returns the highest protocol level of the running process, or of the next one if none is running. */

@@ -131,6 +131,11 @@ class SimulatedProcess implements Environment {
     }
 
     @Override
+    public int baseLevel() {
+        return machine.baseLevel();
+    }
+
+    @Override
     public int unfilledFrom() {
         return world.unfilledFrom();
     }

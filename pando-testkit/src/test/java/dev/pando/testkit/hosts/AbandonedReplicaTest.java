@@ -2,8 +2,6 @@ package dev.pando.testkit.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.core.feature.FeatureLevel;
-import dev.pando.storage.host.TrashEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -22,17 +20,6 @@ final class AbandonedReplicaTest {
         SimulatedHost loser = startTheGroupOnTwoHosts();
 
         assertThat(loser.runtime().trashEntries()).isEmpty();
-    }
-
-    @Test
-    void aNewReplicaGoesToTheTrashIfTheDeletionIsOnlyInferred() {
-        // An older host keeps the fleet from recording tombstones.
-        fleet.host(1).machine().setHighestLevel(FeatureLevel.FLEET_LEDGER - 1);
-        formFleet();
-
-        SimulatedHost loser = startTheGroupOnTwoHosts();
-
-        assertThat(loser.runtime().trashEntries()).extracting(TrashEntry::group).containsExactly("g");
     }
 
     private void formFleet() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.core.feature.FeatureLevel;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,9 +25,8 @@ final class FleetVersionsTest {
         return Raft.options().segmentBytes(16 << 10).machine(LastValue.TYPE.withVersion(version), LastValue::new);
     }
 
-    /** Creates an idle group on the first three hosts, beside a drained host at this protocol level. */
-    private void start(int level) {
-        fleet.host(3).machine().setHighestLevel(level);
+    /** Creates an idle group on the first three hosts, beside a drained host . */
+    private void start() {
         for (SimulatedHost host : fleet.hosts()) {
             host.setPeers(HostScenario.addresses(fleet.hosts()));
             fleet.restart(host);
@@ -45,7 +43,7 @@ final class FleetVersionsTest {
 
     @Test
     void idleGroupActivatesAVersionWithItsLastHostAndThenRejectsOlderCode() {
-        start(FeatureLevel.MACHINE_VERSIONS);
+        start();
         version = 1;
         for (SimulatedHost host : fleet.voters("a")) {
             assertThat(activeVersion()).isZero();
@@ -59,24 +57,5 @@ final class FleetVersionsTest {
         assertThat(fleet.failureOf(
                         fleet.host(3).runtime().join("a", List.of(fleet.host(0).address()))))
                 .hasMessageContaining("version 1 of state machine 'value', but this member supports only version 0");
-    }
-
-    @Test
-    void groupKeepsItsLevelUntilEveryHostOfTheFleetSupportsVersions() {
-        version = 1;
-        start(FeatureLevel.MACHINE_VERSIONS - 1);
-        assertThat(fleet.group("a").configuration().level()).isEqualTo(2);
-
-        fleet.host(3).machine().setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
-        fleet.restart(fleet.host(3));
-
-        // The metadata has a ledger only from the new protocol level on.
-        fleet.eventually(() -> fleet.state().ledger().isPresent(), "the metadata group's upgrade");
-        fleet.runFor(5_000);
-        fleet.await(
-                HostScenario.member(fleet.host(0), "a").machine(LastValue.TYPE).submitAsync(new byte[1]));
-
-        assertThat(activeVersion()).isEqualTo(1);
-        fleet.awaitSilence("a");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -18,6 +19,7 @@ import dev.pando.transport.testing.RecordingHandler;
 import dev.pando.transport.testing.RecordingHandler.Event;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,8 +30,17 @@ import org.junit.jupiter.api.Test;
 @Tag("real-clock")
 final class InProcessNetworkTest {
     private static final Hello HELLO = Hello.client(ClusterId.UNKNOWN);
-    private static final Verdict.Welcome WELCOME =
-            new Verdict.Welcome(Hello.LEVEL, new ClusterId(1, 2), new MemberId(3, 4), 1 << 20, 5, 0);
+    private static final Verdict.Welcome WELCOME = new Verdict.Welcome(
+            Hello.LEVEL,
+            new ClusterId(1, 2),
+            new MemberId(3, 4),
+            1 << 20,
+            5,
+            0,
+            0,
+            Descent.NONE,
+            1 << 20,
+            Optional.empty());
     private static final Packet PACKET = new Packet.Leave(1);
 
     private final InProcessNetwork network = new InProcessNetwork();

@@ -13,7 +13,6 @@ import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
@@ -242,7 +241,7 @@ final class AccessTest {
 
     @Test
     void deniedCommandsInABatchFailAloneAtEveryProtocolLevel() {
-        for (int level = 1; level <= ProtocolLevel.HIGHEST; level++) {
+        for (int level = ProtocolLevel.BASELINE; level <= ProtocolLevel.HIGHEST; level++) {
             start(/* seed= */ 1, level, List.of(A, B));
             CompletableFuture<String> first = client.submit(A, "1");
             List<CompletableFuture<String>> denied =
@@ -253,10 +252,7 @@ final class AccessTest {
             assertThat(cluster.await(last)).isEqualTo("12");
             for (CompletableFuture<String> call : denied) {
                 assertThat(cluster.failureOf(call))
-                        .isExactlyInstanceOf(
-                                level < FeatureLevel.ACCESS_DENIALS
-                                        ? NotDoneException.class
-                                        : AccessDeniedException.class)
+                        .isExactlyInstanceOf(AccessDeniedException.class)
                         .hasMessageContaining("Access denied");
             }
             assertThat(textOf(B)).isEmpty();

@@ -17,18 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("extended")
 final class AddressSwapTest {
 
-    @ParameterizedTest(name = "{1} of {0} members, leader among them: {2}, protocol level {3}")
-    @CsvSource({
-        "2, 2, true, 2",
-        "3, 2, false, 2",
-        "3, 2, true, 2",
-        "3, 3, true, 2",
-        "3, 3, true, 1",
-        "5, 3, false, 2",
-        "5, 5, true, 2"
-    })
-    void membersRotateTheirAddressesWithoutHints(int members, int movers, boolean movesLeader, int level) {
-        SimulatedCluster cluster = SimulatedCluster.atLevel(level, members, movers);
+    @ParameterizedTest(name = "{1} of {0} members, leader among them: {2}")
+    @CsvSource({"2, 2, true", "3, 2, false", "3, 2, true", "3, 3, true", "5, 3, false", "5, 5, true"})
+    void membersRotateTheirAddressesWithoutHints(int members, int movers, boolean movesLeader) {
+        SimulatedCluster cluster = SimulatedCluster.of(members, movers);
         List<SimulatedMachine> all = List.copyOf(cluster.machines());
         List<SimulatedMachine> moving = movesLeader ? all.subList(0, movers) : all.subList(1, movers + 1);
         moving.forEach(SimulatedMachine::crash);

@@ -264,13 +264,4 @@ final class AwaitTest {
         CompletableFuture<?> unused = SimulatedCluster.member(follower).leaveAsync();
         assertThat(cluster.failureOf(waiting)).isInstanceOf(ClosedException.class);
     }
-
-    @Test
-    void aClientOfAnOldMemberIsToldToUpgrade() {
-        SimulatedCluster old = new SimulatedCluster(2);
-        SimulatedMachine member = old.grow(1, 1, unused -> options).get(0);
-        assertThat(old.failureOf(clientOf(old, member).queries(TYPE).awaitAsync(1L, HOUR)))
-                .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining("protocol level 1, which has no waiting queries");
-    }
 }

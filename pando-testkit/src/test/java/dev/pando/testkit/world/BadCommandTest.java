@@ -18,8 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command that cannot be applied never enters the log, and its neighbours in the session are unaffected. */
 final class BadCommandTest {
@@ -54,10 +52,9 @@ final class BadCommandTest {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void anUndecodableCommandOfAMemberFailsAlone(int level) {
-        List<SimulatedMachine> all = cluster.grow(3, level, registering(List.of(TYPE)));
+    @Test
+    void anUndecodableCommandOfAMemberFailsAlone() {
+        List<SimulatedMachine> all = cluster.grow(3, registering(List.of(TYPE)));
         SimulatedMachine follower = all.get(1);
 
         List<CompletableFuture<String>> results = List.of("1", "bad", "2", "deep", "3").stream()
@@ -77,7 +74,7 @@ final class BadCommandTest {
 
     @Test
     void aClientsCommandForAnUnknownNameOrAnotherKindUsesItsSequenceNumberAndNothingElse() {
-        List<SimulatedMachine> all = cluster.grow(3, 2, registering(List.of(TYPE)));
+        List<SimulatedMachine> all = cluster.grow(3, registering(List.of(TYPE)));
         long opened = ((Packet.SessionOpened) ask(all.get(1), new Packet.OpenSession(1, SESSION, null, 60_000, false))
                         .get(0))
                 .index();
@@ -103,26 +100,8 @@ final class BadCommandTest {
     }
 
     @Test
-    void atLevelOneThePayloadsBeforeABadOneAreAdmitted() {
-        SimulatedMachine leader = cluster.grow(1, 1, registering(List.of(TYPE))).get(0);
-        long opened = ((Packet.SessionOpened) ask(leader, new Packet.OpenSession(1, SESSION, null, 60_000, false))
-                        .get(0))
-                .index();
-        List<byte[]> payloads =
-                List.of("1", "bad", "2").stream().map(LOPSIDED::encode).toList();
-
-        List<Packet> responses = ask(leader, new Packet.Append(SESSION, opened, 1, false, TYPE.id(), payloads));
-
-        assertThat(responses).first().isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
-            assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.INVALID);
-            assertThat(refused.expected()).isEqualTo(2);
-        });
-        assertThat(commandsInLog(leader)).containsExactly("1");
-    }
-
-    @Test
     void aCommandThatOnlyTheLeadersVersionCanDecodeHaltsTheOlderMemberInsteadOfDiverging() {
-        List<SimulatedMachine> all = cluster.grow(3, 2, registering(List.of(A)));
+        List<SimulatedMachine> all = cluster.grow(3, registering(List.of(A)));
         cluster.restart(all.get(2), registering(List.of(TYPE)));
 
         assertThat(cluster.await(submit(all.get(0), A, "deep"))).isEqualTo("deep");

@@ -37,7 +37,7 @@ abstract class BuildsScenario {
     }
 
     BuildsScenario(UnaryOperator<RaftOptions> options) {
-        all = cluster.grow(3, /* level= */ 2, options);
+        all = cluster.grow(3, options);
         first = all.get(0);
         second = all.get(1);
         third = all.get(2);

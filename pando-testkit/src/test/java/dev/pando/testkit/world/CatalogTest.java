@@ -20,6 +20,7 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.offline.LocalRecovery;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,7 @@ final class CatalogTest {
         return refusal;
     }
 
-    private Throwable refusedJoin(SimulatedMachine via, int level, UnaryOperator<RaftOptions> options) {
+    private Throwable refusedJoin(SimulatedMachine via, UnaryOperator<RaftOptions> options) {
         CompletableFuture<Throwable> refusal = new CompletableFuture<>();
         SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {
             @Override
@@ -70,7 +71,6 @@ final class CatalogTest {
                 refusal.complete(cause);
             }
         });
-        joiner.setHighestLevel(level);
         joiner.tune(options);
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(via.address())))
                 .isNull();
@@ -91,16 +91,16 @@ final class CatalogTest {
 
     private void upgrade(List<SimulatedMachine> all, UnaryOperator<RaftOptions> options) {
         for (SimulatedMachine machine : all) {
-            machine.setHighestLevel(2);
+            machine.setBaseLevel(ProtocolLevel.BASELINE);
             cluster.restart(machine, options);
             cluster.runFor(3_000);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, ProtocolLevel.BASELINE})
     void aRawLogIsNotResumedWithStateMachines(int level) {
-        SimulatedMachine only = cluster.grow(1, level, RAW).get(0);
+        SimulatedMachine only = cluster.growAtLevel(1, level, RAW).get(0);
         cluster.await(SimulatedCluster.append(only, "entry"));
 
         assertThat(refusedResume(only, registering(List.of(type("settings", "pando/map")))))
@@ -112,9 +112,9 @@ final class CatalogTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, ProtocolLevel.BASELINE})
     void aMemberIsNotResumedWithoutAStateMachineThatIsInItsLogOrSnapshot(int level) {
-        SimulatedMachine only = cluster.grow(1, level, BOTH).get(0);
+        SimulatedMachine only = cluster.growAtLevel(1, level, BOTH).get(0);
         submitMany(only, A, 25);
         submitMany(only, B, 1);
         assertThat(member(only).status().vitals().storage().snapshotIndex()).isPositive();
@@ -129,7 +129,7 @@ final class CatalogTest {
 
     @Test
     void aMemberIsNotResumedWithAnotherKind() {
-        SimulatedMachine only = cluster.grow(1, 2, registering(List.of(type("settings", "pando/map"))))
+        SimulatedMachine only = cluster.grow(1, registering(List.of(type("settings", "pando/map"))))
                 .get(0);
         cluster.appendUnchecked(type("settings", "").id(), new byte[0]);
 
@@ -140,7 +140,7 @@ final class CatalogTest {
 
     @Test
     void anUnusedLogMayBecomeRawOrBelongToStateMachines() {
-        SimulatedMachine only = cluster.grow(1, 2, ONLY_A).get(0);
+        SimulatedMachine only = cluster.grow(1, ONLY_A).get(0);
 
         cluster.restart(only, RAW);
         assertThat(catalog()).isEmpty();
@@ -152,14 +152,14 @@ final class CatalogTest {
 
     @Test
     void aJoinerThatDoesNotFitIsRefusedBeforeItIsAdmitted() {
-        List<SimulatedMachine> all = cluster.grow(2, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(2, BOTH);
         long rosterIndex = member(all.get(0)).roster().index();
 
-        assertThat(refusedJoin(all.get(1), 2, ONLY_A))
+        assertThat(refusedJoin(all.get(1), ONLY_A))
                 .hasMessageEndingWith(
                         "The cluster has state machine 'b' (journal), which this member lacks. Register it with RaftOptions.machine.");
-        assertThat(refusedJoin(all.get(0), 2, RAW)).hasMessageContainingAll("'a'", "'b'");
-        assertThat(refusedJoin(all.get(0), 2, registering(List.of(A, type("b", "other")))))
+        assertThat(refusedJoin(all.get(0), RAW)).hasMessageContainingAll("'a'", "'b'");
+        assertThat(refusedJoin(all.get(0), registering(List.of(A, type("b", "other")))))
                 .hasMessageContaining("has with kind 'other'");
 
         assertThat(member(all.get(0)).roster().index()).isEqualTo(rosterIndex);
@@ -167,41 +167,16 @@ final class CatalogTest {
 
     @Test
     void aJoinerWithStateMachinesIsRefusedByARawCluster() {
-        SimulatedMachine only = cluster.grow(1, 2, RAW).get(0);
+        SimulatedMachine only = cluster.grow(1, RAW).get(0);
 
-        assertThat(refusedJoin(only, 2, ONLY_A)).hasMessageContaining("The cluster's log is raw");
-    }
-
-    @Test
-    void aJoinerThatAnOlderClusterAdmitsFailsByItselfAndLeavesNoVoterBehind() {
-        SimulatedMachine only = cluster.grow(1, 1, ONLY_A).get(0);
-        submitMany(only, A, 1);
-
-        assertThat(refusedJoin(only, 2, RAW)).hasMessageContaining("This member cannot serve the cluster.");
-
-        assertThat(member(only).roster().voters()).hasSize(1);
-        assertThat(cluster.await(submit(only, A, "x"))).isEqualTo("x");
-    }
-
-    @Test
-    void aJoinerThatAnOlderClusterAdmitsFindsTheMismatchInASnapshotToo() {
-        SimulatedMachine only = cluster.grow(
-                        1, 1, options -> ONLY_A.apply(options).compaction(situation -> situation.entries() > 0))
-                .get(0);
-        submitMany(only, A, 1_000); // fills a segment, so that the log is compacted
-
-        assertThat(refusedJoin(only, 2, RAW))
-                .hasMessageContaining("This member cannot serve the cluster. The cluster's snapshot holds state");
-
-        assertThat(member(only).roster().voters()).hasSize(1);
-        assertThat(cluster.await(submit(only, A, "x"))).endsWith("x");
+        assertThat(refusedJoin(only, ONLY_A)).hasMessageContaining("The cluster's log is raw");
     }
 
     /** The join is given up at each step on its way, and the joiner then stops. */
     @ParameterizedTest
     @ValueSource(ints = {0, 10, 20, 30, 40, 50, 60, 80, 100, 150, 300})
     void anAbandonedJoinLeavesNoVoterBehind(int afterMs) {
-        SimulatedMachine only = cluster.grow(1, 2, RAW).get(0);
+        SimulatedMachine only = cluster.grow(1, RAW).get(0);
         SimulatedMachine joiner = cluster.machine();
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(only.address()));
         cluster.runFor(afterMs);
@@ -215,7 +190,7 @@ final class CatalogTest {
 
     @Test
     void aStateMachineBecomesUsableWhenEveryMemberHasIt() {
-        List<SimulatedMachine> all = cluster.grow(3, 2, ONLY_A);
+        List<SimulatedMachine> all = cluster.grow(3, ONLY_A);
         // Only a leader that has the state machine can name the member that lacks it.
         upgrade(all.subList(0, 2), options -> BOTH.apply(options).priority(1));
         cluster.runUntil(() -> !SimulatedCluster.leads(all.get(2)), 60_000, "an upgraded member leads");
@@ -237,7 +212,7 @@ final class CatalogTest {
 
     @Test
     void aListedStateMachineIsUsableWhileAMemberIsDown() {
-        List<SimulatedMachine> all = cluster.grow(3, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(3, BOTH);
         all.get(0).kill();
         cluster.restart(all.get(1), BOTH);
         cluster.restart(all.get(2), BOTH);
@@ -247,7 +222,7 @@ final class CatalogTest {
 
     @Test
     void anUnusedStateMachineIsInNoSnapshotAndCanBeRolledBack() {
-        List<SimulatedMachine> all = cluster.grow(3, 2, ONLY_A);
+        List<SimulatedMachine> all = cluster.grow(3, ONLY_A);
         upgrade(all, BOTH);
         assertThat(catalog()).containsExactly("a", "b");
         submitMany(all.get(0), A, 45);
@@ -262,7 +237,7 @@ final class CatalogTest {
 
     @Test
     void aMemberRolledBackWhileItWasDownKeepsVotingAndHaltsOnlyWhatItLacks() {
-        List<SimulatedMachine> all = cluster.grow(3, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(3, BOTH);
         all.get(2).kill();
         submitMany(all.get(0), B, 1);
 
@@ -283,14 +258,14 @@ final class CatalogTest {
 
     @Test
     void aRecoveredClusterKeepsItsCatalog() {
-        List<SimulatedMachine> all = cluster.grow(2, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(2, BOTH);
         cluster.await(member(all.get(0)).retireAsync("b"));
         cluster.runFor(1_000);
         all.forEach(SimulatedMachine::kill);
         SimulatedMachine survivor = all.get(0);
 
-        try (Recovery recovery =
-                LocalRecovery.open(survivor.disk(), new SeededRandom(1), Path.of("/" + survivor.host()), 2)) {
+        try (Recovery recovery = LocalRecovery.open(
+                survivor.disk(), new SeededRandom(1), Path.of("/" + survivor.host()), ProtocolLevel.HIGHEST)) {
             recovery.run();
         }
         cluster.up(survivor, MemberBootstrap.Intent.RESUME);
@@ -300,14 +275,14 @@ final class CatalogTest {
 
     @Test
     void aMemberWhoseKindTurnsOutToBeWrongHaltsThatStateMachine() {
-        List<SimulatedMachine> all = cluster.grow(3, 1, BOTH);
+        List<SimulatedMachine> all = cluster.growAtLevel(3, 1, BOTH);
         SimulatedMachine last = all.get(2);
         submitMany(all.get(0), A, 1);
-        upgrade(all.subList(0, 2), BOTH);
-        last.kill();
+        last.kill(); // its own log stays at level 1
         cluster.runFor(3_000);
-        cluster.whenConfigurationIsAppended(cluster.leader(), last::kill); // its own log stays at level 1
-        last.setHighestLevel(2);
+        upgrade(all.subList(0, 2), BOTH);
+        cluster.whenConfigurationIsAppended(cluster.leader(), last::kill);
+        last.setBaseLevel(ProtocolLevel.BASELINE);
         cluster.up(last, MemberBootstrap.Intent.RESUME);
         assertThat(catalog()).containsExactly("a", "b");
 
@@ -319,7 +294,7 @@ final class CatalogTest {
 
     @Test
     void aRetiredStateMachineIsRejectedAndNeedNotBeRegistered() {
-        List<SimulatedMachine> all = cluster.grow(3, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(3, BOTH);
         submitMany(all.get(0), B, 25);
 
         cluster.await(member(all.get(1)).retireAsync("b"));
@@ -348,7 +323,7 @@ final class CatalogTest {
     @Test
     void theFirstCatalogIsDerivedFromLogSnapshotAndMembers() {
         MachineType<String, String> unused = type("c", "");
-        List<SimulatedMachine> all = cluster.grow(3, 1, BOTH);
+        List<SimulatedMachine> all = cluster.growAtLevel(3, 1, BOTH);
         submitMany(all.get(0), A, 25);
         assertThat(cluster.failureOf(member(all.get(0)).retireAsync("a"))).hasMessageContaining("protocol level 1");
 
@@ -356,12 +331,14 @@ final class CatalogTest {
         upgrade(all.subList(2, 3), BOTH);
 
         assertThat(catalog()).containsExactly("a", "b");
-        assertThat(cluster.configuration(all.get(0)).machines()).contains(new CatalogEntry("a", "journal", false));
+        assertThat(cluster.configuration(all.get(0)).machine("a"))
+                .map(CatalogEntry::kind)
+                .contains("journal");
     }
 
     @Test
     void theLevelIsHeldWhileAStateMachineIsHalted() {
-        List<SimulatedMachine> all = cluster.grow(1, 1, BOTH);
+        List<SimulatedMachine> all = cluster.growAtLevel(1, 1, BOTH);
         long index = ((MachineHaltedException) cluster.failureOf(submit(all.get(0), A, "!"))).index();
 
         upgrade(all, BOTH);
@@ -372,10 +349,10 @@ final class CatalogTest {
     }
 
     private List<SimulatedMachine> mixedLog() {
-        List<SimulatedMachine> all = cluster.grow(2, 1, RAW);
+        List<SimulatedMachine> all = cluster.growAtLevel(2, 1, RAW);
         cluster.await(SimulatedCluster.append(all.get(0), "raw"));
         cluster.appendUnchecked(A.id(), new byte[] {'1'});
-        all.forEach(machine -> machine.setHighestLevel(2));
+        all.forEach(machine -> machine.setBaseLevel(ProtocolLevel.BASELINE));
         assertThat(refusedResume(all.get(0), RAW)).hasMessageContaining("--accept-mixed-log");
         assertThat(refusedResume(all.get(1), ONLY_A)).hasMessageContaining("--accept-mixed-log");
         return all;
@@ -400,7 +377,7 @@ final class CatalogTest {
 
     @Test
     void aRawLogAfterASnapshotOfStateMachinesIsBroughtBackToo() {
-        List<SimulatedMachine> all = cluster.grow(1, 1, ONLY_A);
+        List<SimulatedMachine> all = cluster.growAtLevel(1, 1, ONLY_A);
         submitMany(all.get(0), A, 25);
         cluster.appendUnchecked(0, new byte[] {1});
         assertThat(refusedResume(all.get(0), RAW)).hasMessageContaining("--accept-mixed-log");

@@ -12,7 +12,6 @@ import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.StateMachine;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -257,8 +256,7 @@ final class ChangedReplayTest extends ReleasesScenario {
     void fileStaysSmallAndDeletingItAcceptsTheChangedResults() throws IOException {
         UnaryOperator<RaftOptions> withoutSnapshots =
                 options -> oldRelease.apply(options).compaction(log -> false);
-        SimulatedMachine only =
-                cluster.grow(1, ProtocolLevel.HIGHEST, withoutSnapshots).get(0);
+        SimulatedMachine only = cluster.grow(1, withoutSnapshots).get(0);
         for (int i = 0; i < 6_000; i++) {
             pay(only);
         }
@@ -336,7 +334,7 @@ final class ChangedReplayTest extends ReleasesScenario {
             """)
     void resultsAreComparedAsBetweenMembers(String before, String after, Readiness.State expected) {
         UnaryOperator<RaftOptions> old = options -> options.machine(TEXT, () -> new Fixed(before));
-        List<SimulatedMachine> all = cluster.grow(1, ProtocolLevel.HIGHEST, old);
+        List<SimulatedMachine> all = cluster.grow(1, old);
         cluster.await(member(all.get(0)).machine(TEXT).submitAsync("").exceptionally(rejection -> ""));
 
         resume(all, options -> options.machine(TEXT.withVersion(1), () -> new Fixed(after)));
@@ -347,7 +345,7 @@ final class ChangedReplayTest extends ReleasesScenario {
     @Test
     void haltedReleaseActivatesNoVersion() {
         UnaryOperator<RaftOptions> old = options -> options.machine(TEXT, () -> new Fixed("old"));
-        List<SimulatedMachine> all = cluster.grow(3, ProtocolLevel.HIGHEST, old);
+        List<SimulatedMachine> all = cluster.grow(3, old);
         cluster.await(member(all.get(0)).machine(TEXT).submitAsync(""));
         cluster.runFor(1_000);
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.CompactionPolicy;
 import dev.pando.Readiness;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.local.LocalMember;
 import java.time.Duration;
@@ -106,10 +105,8 @@ final class ClosingSnapshotTest extends ReleasesScenario {
 
     @Test
     void listenersStillFindEveryEntry() {
-        List<SimulatedMachine> all = cluster.grow(
-                1,
-                ProtocolLevel.HIGHEST,
-                options -> oldRelease.apply(options).compaction(CompactionPolicy.bySize(1 << 20)));
+        List<SimulatedMachine> all =
+                cluster.grow(1, options -> oldRelease.apply(options).compaction(CompactionPolicy.bySize(1 << 20)));
         payInBulk(all.get(0), 5_000);
         long segments = all.get(0).disk().files().keySet().stream()
                 .filter(file -> file.toString().endsWith(".log"))
@@ -155,9 +152,7 @@ final class ClosingSnapshotTest extends ReleasesScenario {
     @Test
     void policyNeverTakesNoSnapshot() {
         SimulatedMachine only = cluster.grow(
-                        1,
-                        ProtocolLevel.HIGHEST,
-                        options -> oldRelease.apply(options).compaction(CompactionPolicy.never()))
+                        1, options -> oldRelease.apply(options).compaction(CompactionPolicy.never()))
                 .get(0);
         pay(only);
 

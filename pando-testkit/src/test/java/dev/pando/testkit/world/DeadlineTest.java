@@ -19,7 +19,7 @@ final class DeadlineTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private final List<String> calls = new ArrayList<>();
 
-    private final List<SimulatedMachine> all = cluster.grow(3, 2, this::withJournal);
+    private final List<SimulatedMachine> all = cluster.grow(3, this::withJournal);
 
     private RaftOptions withJournal(RaftOptions options) {
         return options.machine(A, () -> new JournalMachine(calls)).compaction(situation -> true);
@@ -97,17 +97,5 @@ final class DeadlineTest {
         submit(all.get(0), A, "@0");
 
         assertThat(cluster.await(submit(all.get(0), A, "1"))).isEqualTo("*1");
-    }
-
-    @Test
-    void protocolLevelOneHasNoTimerEntries() {
-        SimulatedCluster old = new SimulatedCluster(2);
-        SimulatedMachine only = old.grow(1, 1, this::withJournal).get(0);
-        old.await(submit(only, A, "@100"));
-
-        old.runFor(5_000);
-
-        assertThat(deadlines()).isEmpty();
-        assertThat(old.await(submit(only, A, "1"))).isEqualTo("*1");
     }
 }

@@ -105,10 +105,9 @@ final class DivergenceTest {
         return new MachineType<>(TYPE.name(), TYPE.commands(), results);
     }
 
-    private void add(int level) {
+    private void add() {
         int number = all.size();
         SimulatedMachine machine = cluster.machine();
-        machine.setHighestLevel(level);
         machine.tune(options -> options.machine(type(), () -> new Counter(number))
                 .segmentBytes(8192)
                 .compaction(situation -> isSnapshotDue));
@@ -120,9 +119,9 @@ final class DivergenceTest {
         all.add(machine);
     }
 
-    private void start(int... levels) {
-        for (int level : levels) {
-            add(level);
+    private void start(int members) {
+        for (int i = 0; i < members; i++) {
+            add();
         }
         cluster.runFor(3_000);
     }
@@ -214,7 +213,7 @@ final class DivergenceTest {
 
     @Test
     void oneWrongResultInAnIdleClusterIsReportedWithItsIndexAndTheOddOneOut() throws Exception {
-        start(2, 2, 2);
+        start(3);
         applyMany(10);
         try (MemberLogCapture lines = new MemberLogCapture()) {
             long index = apply("wrong on 2");
@@ -239,7 +238,7 @@ final class DivergenceTest {
 
     @Test
     void twoMembersCannotTellWhichIsWrong() {
-        start(2, 2);
+        start(2);
         long index = apply("wrong on 1");
         cluster.runFor(4_500);
 
@@ -252,14 +251,14 @@ final class DivergenceTest {
 
     @Test
     void aRejectionOnOneMemberIsAMismatch() {
-        start(2, 2, 2);
+        start(3);
         apply("reject on 1");
         assertAllName(1);
     }
 
     @Test
     void aWrongResultInABurstIsReportedWithARangeThatContainsIt() {
-        start(2, 2, 2);
+        start(3);
         applyMany(2_000);
         long index = apply("wrong on 1");
         applyMany(2_000);
@@ -277,7 +276,7 @@ final class DivergenceTest {
 
     @Test
     void aMemberThatWasCutOffIsComparedWhenItHasCaughtUp() {
-        start(2, 2, 2);
+        start(3);
         applyMany(10);
         cluster.cutOff(all.get(2), all.subList(0, 2));
         apply("wrong on 2");
@@ -293,7 +292,7 @@ final class DivergenceTest {
 
     @Test
     void checksumsThatWereLostWithAConnectionAreSentAgain() {
-        start(2, 2, 2);
+        start(3);
         applyMany(10);
         cluster.runFor(3_000);
         cluster.network().cutBoth(all.get(1).host(), all.get(2).host());
@@ -310,7 +309,7 @@ final class DivergenceTest {
 
     @Test
     void anIncompleteSnapshotIsNoticedAtTheFirstCommandAfterARestart() {
-        start(2, 2, 2);
+        start(3);
         applyMany(100);
         isSnapshotIncomplete = true;
         snapshotAll();
@@ -324,7 +323,7 @@ final class DivergenceTest {
 
     @Test
     void aReadReplicaIsCompared() {
-        start(2, 2, 2);
+        start(3);
         cluster.await(member(all.get(0)).reconfigureAsync(Reconfiguration.of(new Change.Demote(id(2)))));
         apply("wrong on 2");
         assertAllName(2);
@@ -332,7 +331,7 @@ final class DivergenceTest {
 
     @Test
     void aLastingDivergenceIsReportedAgainAtGrowingIntervals() {
-        start(2, 2, 2);
+        start(3);
         for (int second = 0; second < 200; second++) {
             apply("wrong everywhere");
             cluster.runFor(1_000);
@@ -343,7 +342,7 @@ final class DivergenceTest {
 
     @Test
     void theGaugeFallsWhenTheOddMemberIsRemovedButNotWhenItRestarts() {
-        start(2, 2, 2);
+        start(3);
         apply("wrong on 2");
         assertAllName(2);
         snapshotAll();
@@ -361,7 +360,7 @@ final class DivergenceTest {
 
     @Test
     void aRetiredStateMachineIsNoLongerCounted() {
-        start(2, 2, 2);
+        start(3);
         apply("wrong on 2");
         assertAllName(2);
 
@@ -373,7 +372,7 @@ final class DivergenceTest {
 
     @Test
     void restartsAndInstalledSnapshotsRaiseNoAlarmAndDoNotEndTheCheck() {
-        start(2, 2, 2);
+        start(3);
         applyMany(100);
         snapshotAll();
         applyMany(100);
@@ -387,7 +386,7 @@ final class DivergenceTest {
         snapshotAll();
         applyMany(100);
         cluster.network().healAll();
-        add(2);
+        add();
         applyMany(100);
         assertNoAlarm();
         assertThat(cluster.sources(all.get(2))).isNotEmpty();
@@ -402,7 +401,7 @@ final class DivergenceTest {
     @ValueSource(strings = {"throw", "unencodable"})
     void aHaltAndASkipRaiseNoAlarmAndDoNotEndTheCheck(String poison) {
         results = new Strings();
-        start(2, 2, 2);
+        start(3);
         applyMany(100);
         snapshotAll();
         applyMany(100);
@@ -423,7 +422,7 @@ final class DivergenceTest {
     @Test
     void aStateMachineThatIsAddedLaterRaisesNoAlarmAndIsCompared() {
         MachineType<String, String> later = new MachineType<>("later", Codec.strings(), Codec.strings());
-        start(2, 2, 2);
+        start(3);
         applyMany(100);
         snapshotAll();
         for (int next = 0; next < all.size(); next++) {
@@ -446,7 +445,7 @@ final class DivergenceTest {
 
     @Test
     void theReasonForARejectionMayDiffer() {
-        start(2, 2, 2);
+        start(3);
         apply("reject");
         assertNoAlarm();
     }
@@ -459,7 +458,7 @@ final class DivergenceTest {
                 return 0;
             }
         };
-        start(2, 2, 2);
+        start(3);
         apply("wrong everywhere");
         assertNoAlarm();
 
@@ -470,7 +469,7 @@ final class DivergenceTest {
 
     @Test
     void anIdleClusterSendsNoChecksumsOnceItHasCompared() {
-        start(2, 2, 2);
+        start(3);
         recordPacketsTo(all.get(1));
         applyMany(10);
         cluster.runFor(4_500);
@@ -480,21 +479,5 @@ final class DivergenceTest {
         cluster.runFor(30_000);
 
         assertThat(sent).doesNotHaveAnyElementsOfTypes(Packet.Checksums.class);
-    }
-
-    @Test
-    void aMemberAtLevelOneReceivesNeitherChecksumsNorTheNewEventKind() {
-        start(1, 2, 2);
-        recordPacketsTo(all.get(0));
-        cluster.await(member(all.get(0)).transferLeadershipAsync(id(1)));
-        apply("wrong on 2");
-        cluster.runFor(4_500);
-
-        assertThat(gauges()).containsOnly(1L);
-        assertThat(cluster.await(member(all.get(0)).clusterStatus()).events())
-                .filteredOn(event -> event.detail().contains("has diverged"))
-                .map(MemberEvent::kind)
-                .containsExactly(MemberEvent.Kind.FAILURE);
-        assertThat(sent).isNotEmpty().doesNotHaveAnyElementsOfTypes(Packet.Checksums.class);
     }
 }

@@ -206,20 +206,4 @@ final class EvaluationSafetyTest extends EvaluationScenario {
         assertThat(failure).isInstanceOf(NotDoneException.class).hasMessageContaining("The leader lacks");
         assertThat(stateOf(third)).isEqualTo("a");
     }
-
-    @Test
-    void commandsAreRejectedUntilTheClusterReachesLevelFive() {
-        SimulatedCluster older = new SimulatedCluster(/* seed= */ 1);
-        List<SimulatedMachine> all =
-                older.grow(3, /* level= */ 5, options -> list.register(options).maxProtocolLevel(4));
-
-        assertThat(older.failureOf(submit(all.get(1), "1:forged")))
-                .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining("level 5");
-
-        all.forEach(host -> older.restart(host, list::register));
-        older.runFor(5_000);
-        assertThat(older.await(submit(all.get(1), "a"))).isEqualTo("1");
-        assertThat(list.runs).containsExactly("a");
-    }
 }

@@ -45,7 +45,7 @@ final class FailingDeadlineTest {
     private static final long REQUEST_ID = 1;
 
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
-    private final List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, build(/* isFixed= */ false));
+    private final List<SimulatedMachine> all = cluster.grow(3, build(/* isFixed= */ false));
     private final SimulatedMachine first = all.get(0);
     private final SimulatedMachine third = all.get(2);
 

@@ -6,7 +6,6 @@ import dev.pando.Consistency;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.testing.MemoryOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -223,23 +222,6 @@ final class FastFailoverTest {
         assertThat(cluster.readsByLease()).isZero();
         cluster.await(read(leader, Consistency.LEASE));
         assertThat(cluster.readsByLease()).isOne();
-    }
-
-    @Test
-    void followersOfAnOlderLeaderWaitOutTheTimeout() {
-        SimulatedCluster cluster = SimulatedCluster.atLevel(1, 3, 1);
-        SimulatedMachine leader = cluster.leader();
-        for (SimulatedMachine follower : cluster.othersThan(leader)) {
-            follower.kill();
-            follower.setHighestLevel(2);
-            cluster.up(follower, MemberBootstrap.Intent.RESUME);
-        }
-        cluster.runFor(2_000);
-        SimulatedMachine follower = cluster.othersThan(leader).get(0);
-        cluster.await(SimulatedCluster.append(follower, "before"));
-        leader.kill();
-        assertThat(cluster.millisUntil(SimulatedCluster.append(follower, "after")))
-                .isBetween(950L, 1_150L);
     }
 
     private static void readByLeaseFor(SimulatedCluster cluster, SimulatedMachine leader, int millis) {

@@ -127,7 +127,7 @@ final class FullStoreTest {
 
     /** Returns a cluster of one, with "a" in its checkpoint and "b" in its log. */
     private SimulatedMachine startAlone() {
-        SimulatedMachine only = cluster.grow(1, /* level= */ 4, host::register).get(0);
+        SimulatedMachine only = cluster.grow(1, host::register).get(0);
         cluster.await(submit(only, A, "a"));
         cluster.await(member(only).compactAsync());
         cluster.await(submit(only, A, "b"));
@@ -237,7 +237,6 @@ final class FullStoreTest {
         SimulatedMachine full = startAlone();
         List<SimulatedMachine> others = List.of(cluster.machine(), cluster.machine());
         for (SimulatedMachine other : others) {
-            other.setHighestLevel(4);
             other.tune(new Host()::register);
             cluster.up(other, MemberBootstrap.Intent.JOIN, full);
         }

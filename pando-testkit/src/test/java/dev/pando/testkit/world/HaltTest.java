@@ -46,7 +46,7 @@ final class HaltTest {
 
     private boolean isSnapshotDue;
 
-    private final List<SimulatedMachine> all = cluster.grow(3, 2, this::withBoth);
+    private final List<SimulatedMachine> all = cluster.grow(3, this::withBoth);
     private final SimulatedMachine first = all.get(0);
     private final SimulatedMachine second = all.get(1);
     private final SimulatedMachine third = all.get(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -40,7 +41,9 @@ final class HandshakeIdentityTest {
                 expected,
                 Raft.options().maxEntryBytes(),
                 Raft.options().electionTimeoutMs(),
-                99);
+                99,
+                "",
+                Descent.NONE);
     }
 
     /** The code with which the member rejects the handshake; empty if the connection opens. */

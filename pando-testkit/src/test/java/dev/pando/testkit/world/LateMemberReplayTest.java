@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.CommandContext;
 import dev.pando.RaftOptions;
 import dev.pando.Readiness;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +50,7 @@ final class LateMemberReplayTest extends ReleasesScenario {
 
     @Test
     void memberThatJoinsSeveralRestartsAfterTheUpgradeCopiesTheOldResults() {
-        SimulatedMachine first =
-                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        SimulatedMachine first = cluster.grow(1, oldPrices).get(0);
         pay(first);
         for (int restarts = 0; restarts < 3; restarts++) {
             restart(first, newPrices);
@@ -67,8 +65,7 @@ final class LateMemberReplayTest extends ReleasesScenario {
 
     @Test
     void snapshotOfARunWithoutCommandsKeepsTheOldResults() {
-        SimulatedMachine first =
-                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        SimulatedMachine first = cluster.grow(1, oldPrices).get(0);
         pay(first);
         restart(first, newPrices);
         cluster.await(member(first).compactAsync());
@@ -84,8 +81,7 @@ final class LateMemberReplayTest extends ReleasesScenario {
 
     @Test
     void memberThatJoinsWithTheSameReleaseAfterSeveralRestartsCopiesNothing() {
-        SimulatedMachine first =
-                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        SimulatedMachine first = cluster.grow(1, oldPrices).get(0);
         for (int restarts = 0; restarts < 2; restarts++) {
             pay(first);
             restart(first, oldPrices);
@@ -104,8 +100,7 @@ final class LateMemberReplayTest extends ReleasesScenario {
 
     @Test
     void replayAfterSeveralRestartsIsStillChecked() {
-        SimulatedMachine only =
-                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        SimulatedMachine only = cluster.grow(1, oldPrices).get(0);
         pay(only);
         restart(only, oldPrices);
         addOnes(only, 1);
@@ -118,8 +113,7 @@ final class LateMemberReplayTest extends ReleasesScenario {
 
     @Test
     void memberThatJoinsManyCommandsAfterTheUpgradeCopiesTheOldResults() {
-        SimulatedMachine first =
-                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        SimulatedMachine first = cluster.grow(1, oldPrices).get(0);
         addOnes(first, 1);
         pay(first);
         restart(first, newPrices);
@@ -133,8 +127,7 @@ final class LateMemberReplayTest extends ReleasesScenario {
 
     @Test
     void memberThatIsClosedWhileItJoinsStillCopiesTheOldResults() {
-        SimulatedMachine first =
-                cluster.grow(1, ProtocolLevel.HIGHEST, oldPrices).get(0);
+        SimulatedMachine first = cluster.grow(1, oldPrices).get(0);
         pay(first);
         restart(first, newPrices);
         long missedIndex = member(first).status().commitIndex();

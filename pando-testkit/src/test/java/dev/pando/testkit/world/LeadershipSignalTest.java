@@ -56,8 +56,7 @@ final class LeadershipSignalTest {
 
     @Test
     void aHaltSuspendsTheLeadershipUntilTheCommandIsSkipped() {
-        SimulatedMachine only =
-                cluster.grow(1, /* level= */ 2, registering(List.of(A))).get(0);
+        SimulatedMachine only = cluster.grow(1, registering(List.of(A))).get(0);
         cluster.runFor(1_000);
         member(only).onLeadership(signals::add);
 

@@ -17,6 +17,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.feature.FeatureLevel;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -98,7 +99,7 @@ final class MachineVersionsTest {
     private void grow(int members, int level, MachineType<String, String> type) {
         for (int i = 0; i < members; i++) {
             SimulatedMachine host = cluster.machine();
-            host.setHighestLevel(level);
+            host.setBaseLevel(level);
             host.tune(release(host, type));
             cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
             all.add(host);
@@ -106,7 +107,7 @@ final class MachineVersionsTest {
     }
 
     private void upgrade(SimulatedMachine host) {
-        host.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
+        host.setBaseLevel(ProtocolLevel.BASELINE);
         cluster.restart(host, release(host, NEW));
         cluster.runFor(5_000);
     }
@@ -126,17 +127,17 @@ final class MachineVersionsTest {
 
     @Test
     void newClusterStartsAtTheDeclaredVersion() {
-        grow(1, FeatureLevel.MACHINE_VERSIONS, NEW);
+        grow(1, ProtocolLevel.BASELINE, NEW);
 
         assertThat(submit(NEW, "new")).startsWith("v2");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 4})
+    @ValueSource(ints = {1, 3, ProtocolLevel.BASELINE})
     void newCommandRightAfterTheLastUpgradeWaitsForTheActivation(int level) {
         grow(1, level, OLD);
         submit(OLD, "");
-        all.get(0).setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
+        all.get(0).setBaseLevel(ProtocolLevel.BASELINE);
         cluster.restart(all.get(0), release(all.get(0), NEW));
 
         assertThat(submit(NEW, "new")).startsWith("v2");
@@ -145,7 +146,7 @@ final class MachineVersionsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void memberWhoseNewCodeHaltsHoldsTheVersionBackAndCanRollBack(int members) {
-        grow(members, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(members, ProtocolLevel.BASELINE, OLD);
         submit(OLD, "!");
         all.subList(0, members - 1).forEach(this::upgrade);
         SimulatedMachine last = all.get(members - 1);
@@ -167,7 +168,7 @@ final class MachineVersionsTest {
 
     @Test
     void readReplicaHoldsAVersionBackAlsoWhileItIsDown() {
-        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(2, ProtocolLevel.BASELINE, OLD);
         SimulatedMachine replica = cluster.machine();
         replica.tune(options -> release(replica, OLD).apply(options).readReplica());
         cluster.up(replica, Intent.JOIN, all.get(0));
@@ -191,7 +192,7 @@ final class MachineVersionsTest {
 
     @Test
     void oldLeaderNamesTheAwaitedMembers() {
-        grow(3, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(3, ProtocolLevel.BASELINE, OLD);
         upgrade(all.get(2));
 
         assertThat(statusOf(all.get(0)).versions().awaited())
@@ -202,7 +203,7 @@ final class MachineVersionsTest {
 
     @Test
     void activationEventNamesTheVersion() {
-        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(2, ProtocolLevel.BASELINE, OLD);
         all.forEach(this::upgrade);
 
         assertThat(member(all.get(0)).status().events())
@@ -212,31 +213,17 @@ final class MachineVersionsTest {
 
     @Test
     void guardedReleaseReplaysAnEarlyCommandThatTheOldReleaseAccepted() {
-        grow(1, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(1, ProtocolLevel.BASELINE, OLD);
         String trail = submit(OLD, "new");
         upgrade(all.get(0));
 
         assertThat(instances.get(all.get(0)).trail).isEqualTo(trail);
     }
 
-    @Test
-    void cappedMemberKeepsTheLevelAndTheVersion() {
-        grow(2, FeatureLevel.MACHINE_VERSIONS - 1, OLD);
-        SimulatedMachine capped = all.get(1);
-        capped.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
-        cluster.restart(capped, options -> release(capped, NEW).apply(options).maxProtocolLevel(3));
-        upgrade(all.get(0));
-
-        assertThat(submit(NEW, "")).startsWith("v0");
-        assertThat(member(capped).status().protocolLevel()).isEqualTo(2);
-        assertThat(statusOf(all.get(0)).versions().awaited())
-                .containsExactly(member(capped).self().id());
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void earlyCommandFailsAloneAlthoughTheOldLeaderCanDecodeIt(boolean isThroughClient) {
-        grow(3, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(3, ProtocolLevel.BASELINE, OLD);
         upgrade(all.get(2));
         ThreadlessClient client = AwaitTest.clientOf(cluster, all.get(0));
         Function<String, CompletableFuture<String>> submit =
@@ -255,7 +242,7 @@ final class MachineVersionsTest {
 
     @Test
     void upgradedLeaderRejectsAnEarlyCommandThatItsSenderDidNotCheck() {
-        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(2, ProtocolLevel.BASELINE, OLD);
         upgrade(all.get(1));
         cluster.await(member(all.get(1))
                 .transferLeadershipAsync(member(all.get(1)).self().id()));
@@ -278,7 +265,7 @@ final class MachineVersionsTest {
 
         // A member that restarts and one that joins must both reach the same state.
         upgrade(all.get(1));
-        grow(1, FeatureLevel.MACHINE_VERSIONS, NEW);
+        grow(1, ProtocolLevel.BASELINE, NEW);
         assertThat(instances.values()).extracting(instance -> instance.trail).containsOnly(trail);
 
         // After a command throws, each member rebuilds its state in a new instance.
@@ -294,7 +281,7 @@ final class MachineVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void memberThatRollsBackDuringTheActivationHalts(boolean getsSnapshot) {
-        grow(3, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(3, ProtocolLevel.BASELINE, OLD);
         upgrade(all.get(0));
         upgrade(all.get(1));
         cluster.await(member(all.get(0))
@@ -324,7 +311,7 @@ final class MachineVersionsTest {
 
     @Test
     void olderCodeCanNeitherResumeNorJoin() {
-        grow(3, FeatureLevel.MACHINE_VERSIONS, NEW);
+        grow(3, ProtocolLevel.BASELINE, NEW);
         SimulatedMachine host = all.get(2);
         host.kill();
         host.tune(release(host, OLD));
@@ -346,9 +333,8 @@ final class MachineVersionsTest {
 
     @Test
     void versionActivatesWithoutTheWitness() {
-        grow(2, FeatureLevel.MACHINE_VERSIONS, OLD);
+        grow(2, ProtocolLevel.BASELINE, OLD);
         SimulatedMachine witness = cluster.machine();
-        witness.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
         witness.tune(RaftOptions::witness);
         cluster.up(witness, Intent.JOIN, all.get(0));
         cluster.await(submitAsync(all.get(0), OLD, "old"));

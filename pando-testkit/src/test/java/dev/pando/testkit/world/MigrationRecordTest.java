@@ -10,6 +10,7 @@ import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -118,7 +119,7 @@ final class MigrationRecordTest {
 
     @Test
     void firstCommandOfAVersionNeverRunsAfterAnEditedMigration() {
-        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 5, release(0, DEPLOYED));
+        List<SimulatedMachine> all = cluster.grow(3, release(0, DEPLOYED));
         deploy(all, DEPLOYED);
         long result;
         do {
@@ -132,7 +133,7 @@ final class MigrationRecordTest {
 
     @Test
     void commandThatRacesWithTheFirstMigrationFollowsItsRecord() {
-        List<SimulatedMachine> single = cluster.grow(1, /* level= */ 5, release(1, DEPLOYED));
+        List<SimulatedMachine> single = cluster.grow(1, release(1, DEPLOYED));
         submit(single.get(0));
 
         assertEditIsRefusedAndCanBeUndone(single);
@@ -142,7 +143,7 @@ final class MigrationRecordTest {
 
     @Test
     void failedMigrationCanBeCorrectedOnlyUntilItSucceeds() {
-        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 5, release(0, DEPLOYED));
+        List<SimulatedMachine> all = cluster.grow(3, release(0, DEPLOYED));
         deploy(all, FAILING);
         cluster.runFor(10_000);
         assertThatThrownBy(() -> submit(all.get(0))).hasStackTraceContaining("does not fit");
@@ -154,9 +155,9 @@ final class MigrationRecordTest {
 
     @Test
     void migrationOfLevelFourIsRecordedWhenTheLevelRises() {
-        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, release(1, DEPLOYED));
+        List<SimulatedMachine> all = cluster.growAtLevel(3, /* level= */ 4, release(1, DEPLOYED));
         submit(all.get(0));
-        all.forEach(host -> host.setHighestLevel(5));
+        all.forEach(host -> host.setBaseLevel(ProtocolLevel.BASELINE));
         deploy(all, DEPLOYED);
         cluster.runFor(10_000);
 
@@ -165,10 +166,9 @@ final class MigrationRecordTest {
 
     @Test
     void memberThatJoinsFromTheLogWithAnEditAppliesNoCommand() {
-        List<SimulatedMachine> all = cluster.grow(2, /* level= */ 5, release(1, DEPLOYED));
+        List<SimulatedMachine> all = cluster.grow(2, release(1, DEPLOYED));
         submit(all.get(0));
         SimulatedMachine joining = cluster.machine();
-        joining.setHighestLevel(5);
         joining.tune(release(1, EDITED));
 
         assertThatThrownBy(() -> {
@@ -183,7 +183,7 @@ final class MigrationRecordTest {
 
     @Test
     void idleClusterAppendsNoFurtherRecords() {
-        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 5, release(1, DEPLOYED));
+        List<SimulatedMachine> all = cluster.grow(3, release(1, DEPLOYED));
         cluster.runFor(10_000);
         long index = member(all.get(0)).status().commitIndex();
 
@@ -194,7 +194,7 @@ final class MigrationRecordTest {
 
     @Test
     void slowLeaderWhoseSnapshotCoversTheMigrationsDelaysNoCommand() {
-        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 5, release(1, DEPLOYED));
+        List<SimulatedMachine> all = cluster.grow(3, release(1, DEPLOYED));
         SimulatedMachine slow = all.get(1);
         submit(slow);
         cluster.await(member(slow).compactAsync());
@@ -226,8 +226,7 @@ final class MigrationRecordTest {
 
     @Test
     void loadingLeaderAdmitsNoCommandBeforeTheRecord() {
-        SimulatedMachine host =
-                cluster.grow(1, /* level= */ 5, inDirectory(0, DEPLOYED)).get(0);
+        SimulatedMachine host = cluster.grow(1, inDirectory(0, DEPLOYED)).get(0);
         submit(host);
         cluster.await(member(host).compactAsync());
         cluster.restart(host, inDirectory(1, FAILING));
@@ -242,7 +241,7 @@ final class MigrationRecordTest {
 
     @Test
     void loadingLeaderWhoseSnapshotHasTheVersionDelaysNoCommand() {
-        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 5, inDirectory(1, DEPLOYED));
+        List<SimulatedMachine> all = cluster.grow(3, inDirectory(1, DEPLOYED));
         SimulatedMachine loading = all.get(2);
         submit(loading);
         cluster.await(member(loading).compactAsync());

@@ -26,7 +26,7 @@ final class NextMigrationTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("index", Codec.longs(), Codec.longs());
 
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
-    private final List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, build(0));
+    private final List<SimulatedMachine> all = cluster.grow(3, build(0));
 
     /** Returns the index at which it has migrated to version 1, or 0. */
     private static final class Migrating implements StateMachine<Long, Long> {

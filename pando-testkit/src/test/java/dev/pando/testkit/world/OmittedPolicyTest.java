@@ -8,7 +8,6 @@ import dev.pando.RaftOptions;
 import dev.pando.Roster;
 import dev.pando.StartException;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +28,7 @@ final class OmittedPolicyTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
 
     private List<SimulatedMachine> grow(UnaryOperator<RaftOptions> options) {
-        return cluster.grow(3, ProtocolLevel.HIGHEST, options);
+        return cluster.grow(3, options);
     }
 
     /** Starts a member that must fail to join, without having received an entry or changed the membership. */

@@ -16,7 +16,6 @@ import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.Status;
 import dev.pando.Status.Failure;
-import dev.pando.core.membership.ProtocolLevel;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -107,9 +106,7 @@ final class OngoingFailuresTest {
             return isDue;
         };
         cluster.grow(
-                2,
-                ProtocolLevel.HIGHEST,
-                options -> application.apply(options).segmentBytes(64 << 10).compaction(policy));
+                2, options -> application.apply(options).segmentBytes(64 << 10).compaction(policy));
         return cluster.othersThan(cluster.leader()).get(0);
     }
 

@@ -8,7 +8,6 @@ import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.MemberEvent;
 import dev.pando.StateMachine;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,7 +71,6 @@ final class PartialComparisonTest {
     private void start(String template) {
         for (int i = 0; i < 3; i++) {
             SimulatedMachine host = cluster.machine();
-            host.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
             install(host, 0, template);
             cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
             all.add(host);

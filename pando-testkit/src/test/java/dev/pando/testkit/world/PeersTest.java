@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
 import dev.pando.Peer;
-import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -191,22 +189,6 @@ final class PeersTest {
         peers.run(first);
         cluster.runUntil(first::isReady, 30_000, "the last voter resumes");
         assertThat(cluster.await(append(first, "resumed")).index()).isPositive();
-    }
-
-    @Test
-    void aPeerReplacesItsPredecessorInAClusterOfTheFirstProtocolLevel() {
-        for (SimulatedMachine machine : peers.machines) {
-            machine.tune(options -> options);
-            machine.setHighestLevel(ProtocolLevel.LOWEST);
-            cluster.up(machine, machine == first ? Intent.START : Intent.JOIN, first);
-        }
-
-        peers.wipe(first);
-        first.setHighestLevel(ProtocolLevel.HIGHEST);
-        peers.configure(first, options -> options);
-        peers.runAllUntilFormed();
-
-        assertThat(peers.clusters).hasSize(1);
     }
 
     @Test

@@ -65,6 +65,10 @@ final class QueryBackPressureTest {
         return bytes;
     }
 
+    private static boolean startsResponse(Packet packet) {
+        return !(packet instanceof Packet.QueryChunk chunk) || chunk.offset() == 0;
+    }
+
     private void slowDownResponses() {
         cluster.network().delays(member.host(), remote.host(), 500_000_000, 500_000_000);
     }
@@ -88,21 +92,6 @@ final class QueryBackPressureTest {
     }
 
     @Test
-    void aClientAtLevelOneGetsEveryResultInOnePacket() {
-        slowDownResponses();
-        Packet[] queries = IntStream.range(0, QUERIES)
-                .mapToObj(i -> new Packet.Query(i, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[] {(byte) i}))
-                .toArray(Packet[]::new);
-        Requester requester = Requester.sendFrom(remote, member, queries);
-        cluster.runUntil(() -> requester.responses().size() == QUERIES, 60_000, "all results");
-        for (int i = 0; i < QUERIES; i++) {
-            Packet.QueryReply reply = (Packet.QueryReply) requester.responses().get(i);
-            assertThat(reply.requestId()).isEqualTo(i);
-            assertThat(Arrays.equals(reply.result(), filled(i))).isTrue();
-        }
-    }
-
-    @Test
     void aClientThatSendsTooManyQueryBytesIsToldToRetry() {
         SimulatedCluster roomy =
                 SimulatedCluster.of(1, 1, Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new));
@@ -112,7 +101,7 @@ final class QueryBackPressureTest {
                 .mapToObj(i -> new Packet.Query(i, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[4 << 20]))
                 .toArray(Packet[]::new);
         Requester requester = Requester.sendFrom(client, roomy.leader(), queries);
-        roomy.runUntil(() -> requester.responses().size() == queries.length, 60_000, "all responses");
+        roomy.runUntil(() -> requester.responses().stream().filter(QueryBackPressureTest::startsResponse).count() == queries.length, 60_000, "all responses");
         assertThat(queriesRun).isBetween(4, 5);
         assertThat(requester.responses())
                 .filteredOn(Packet.Refused.class::isInstance)

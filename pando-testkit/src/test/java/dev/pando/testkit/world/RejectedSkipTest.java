@@ -13,8 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** A skip shares its member's session with the application's commands. At protocol level 1, a rejection ends that. */
 @Tag("extended")
@@ -23,10 +22,9 @@ final class RejectedSkipTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void rejectedSkipFailsNoOtherCommand(int level) {
-        List<SimulatedMachine> voters = cluster.grow(3, level, Build.USUAL);
+    @Test
+    void rejectedSkipFailsNoOtherCommand() {
+        List<SimulatedMachine> voters = cluster.grow(3, Build.USUAL);
         SimulatedMachine caller = voters.get(1);
         SimulatedMachine replica = cluster.machine();
         replica.tune(options -> Build.CORRECTED.apply(options).readReplica());

@@ -8,7 +8,6 @@ import dev.pando.CompactionPolicy;
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.RaftOptions;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -60,7 +59,7 @@ abstract class ReleasesScenario {
 
     /** Starts members with the old release. The first one leads. */
     List<SimulatedMachine> start(int members) {
-        return cluster.grow(members, ProtocolLevel.HIGHEST, oldRelease);
+        return cluster.grow(members, oldRelease);
     }
 
     long pay(SimulatedMachine via) {

@@ -7,6 +7,7 @@ import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.internal.command.CommandOutcome;
@@ -50,7 +51,8 @@ final class RemoteRequestValidationTest {
     private static Requester sendAsOutsider(SimulatedCluster cluster, Packet request) {
         SimulatedMachine leader = cluster.leader();
         ClusterId id = SimulatedCluster.member(leader).status().cluster();
-        Hello hello = new Hello(1, Hello.LEVEL, id, OUTSIDER, null, MAX_ENTRY_BYTES, OPTIONS.electionTimeoutMs(), 99);
+        Hello hello = new Hello(
+                1, Hello.LEVEL, id, OUTSIDER, null, MAX_ENTRY_BYTES, OPTIONS.electionTimeoutMs(), 99, "", Descent.NONE);
         return Requester.sendFrom(cluster.machine(), hello, leader, request);
     }
 

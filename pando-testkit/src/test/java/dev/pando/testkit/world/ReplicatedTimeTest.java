@@ -21,7 +21,7 @@ final class ReplicatedTimeTest {
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
 
     private SimulatedMachine leaderOf(int members) {
-        cluster.grow(members, /* level= */ 2, registering(List.of(A)));
+        cluster.grow(members, registering(List.of(A)));
         cluster.await(submit(cluster.leader(), A, ""));
         return cluster.leader();
     }

@@ -7,8 +7,8 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.client.ThreadlessClient;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A command that needs protocol level 2 never reaches a member at level 1, and delays or reorders no other. */
+/** A command that needs protocol level 7 never reaches a member at level 6, and delays or reorders no other. */
 @Tag("extended")
 final class RequiredLevelTest {
     private static final long NEW_COMMAND = 1_000;
@@ -37,25 +37,21 @@ final class RequiredLevelTest {
 
                 @Override
                 public int requiredProtocolLevel(Long command) {
-                    return command == NEW_COMMAND ? 2 : 1;
+                    return command == NEW_COMMAND ? ProtocolLevel.HIGHEST : ProtocolLevel.LOWEST;
                 }
             },
             Codec.longs());
 
-    /** The state machine as a version at level 1 has it: its leader admits any command. */
-    private static final MachineType<Long, Long> UNGATED = new MachineType<>("sum", Codec.longs(), Codec.longs());
-
-    private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private List<SimulatedMachine> voters = List.of();
+    private final SimulatedCluster cluster = SimulatedCluster.ofPreviousRelease(
+            3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
+    private final List<SimulatedMachine> voters = List.copyOf(cluster.machines());
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void levelTwoCommandIsRejectedUntilAllMembersAreUpgraded(boolean isThroughClient) {
-        List<SimulatedMachine> members =
-                cluster.grow(3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
-        SimulatedMachine follower = members.get(2);
+    void newCommandIsRejectedUntilAllMembersAreUpgraded(boolean isThroughClient) {
+        SimulatedMachine follower = voters.get(2);
         upgrade(follower);
-        ThreadlessClient client = AwaitTest.clientOf(cluster, members.get(0));
+        ThreadlessClient client = AwaitTest.clientOf(cluster, voters.get(0));
         Function<Long, CompletableFuture<Long>> submit = command -> isThroughClient
                 ? client.submit(TYPE, command)
                 : SimulatedCluster.member(follower).machine(TYPE).submitAsync(command);
@@ -65,12 +61,12 @@ final class RequiredLevelTest {
         CompletableFuture<Long> after = submit.apply(2L);
         assertThat(cluster.failureOf(early))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("This command of state machine 'sum' needs protocol level 2, but the cluster is at level"
-                        + " 1, so it was not submitted. Upgrade all members, and raise or unset maxProtocolLevel.");
+                .hasMessage("This command of state machine 'sum' needs protocol level 7, but the cluster is at level"
+                        + " 6, so it was not submitted. Upgrade all members, and raise or unset maxProtocolLevel.");
         assertThat(List.of(cluster.await(before), cluster.await(after))).containsExactly(1L, 3L);
 
-        upgrade(members.get(0));
-        upgrade(members.get(1));
+        upgrade(voters.get(0));
+        upgrade(voters.get(1));
         cluster.runFor(10_000);
         CompletableFuture<Long> allowed = submit.apply(NEW_COMMAND);
         CompletableFuture<Long> next = submit.apply(4L);
@@ -79,35 +75,11 @@ final class RequiredLevelTest {
 
     private enum Caller {
         MEMBER,
-        CLIENT,
-        CLIENT_SESSION
+        CLIENT
     }
 
     @ParameterizedTest
     @EnumSource(Caller.class)
-    void aCommandIsNotSentAtALevelThatIsLaterTruncated(Caller caller) {
-        Function<Long, CompletableFuture<Long>> submit = isolateLeaderAsItRaisesTheLevel(caller);
-        List<SimulatedMachine> others = voters.subList(1, 3);
-
-        CompletableFuture<Long> early = submit.apply(NEW_COMMAND);
-        CompletableFuture<Long> after = submit.apply(2L);
-        cluster.runFor(100);
-        others.forEach(SimulatedMachine::kill);
-        for (SimulatedMachine other : others) {
-            other.setHighestLevel(1);
-            cluster.restart(other, options -> options.machine(UNGATED, SumMachine::new));
-        }
-        cluster.runFor(5_000);
-        cluster.network().healAll();
-
-        assertThat(cluster.failureOf(early))
-                .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining("needs protocol level 2");
-        assertThat(cluster.await(after)).isEqualTo(3L);
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"MEMBER", "CLIENT"})
     void aCommandWaitsInOrderForAPendingLevelToCommit(Caller caller) {
         Function<Long, CompletableFuture<Long>> submit = isolateLeaderAsItRaisesTheLevel(caller);
 
@@ -121,7 +93,6 @@ final class RequiredLevelTest {
 
     /** Returns a function that submits through the isolated leader, and has already submitted the command 1. */
     private Function<Long, CompletableFuture<Long>> isolateLeaderAsItRaisesTheLevel(Caller caller) {
-        voters = cluster.grow(3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
         SimulatedMachine raiser = voters.get(0);
         upgrade(raiser);
         upgrade(voters.get(1));
@@ -132,19 +103,18 @@ final class RequiredLevelTest {
         Function<Long, CompletableFuture<Long>> submit = switch (caller) {
             case MEMBER -> leader.machine(TYPE)::submitAsync;
             case CLIENT -> command -> client.submit(TYPE, command);
-            case CLIENT_SESSION ->
-                cluster.await(leader.openClientSession(Duration.ofMinutes(10))).machine(TYPE, 1)::submitAsync;
         };
         cluster.await(submit.apply(1L));
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, voters.subList(1, 3)));
         upgrade(voters.get(2));
-        cluster.runUntil(() -> leader.status().protocolLevel() == 2, 10_000, "an uncommitted level change");
+        cluster.runUntil(
+                () -> leader.status().protocolLevel() == ProtocolLevel.HIGHEST, 10_000, "an uncommitted level change");
         return submit;
     }
 
     private void upgrade(SimulatedMachine member) {
         member.kill();
-        member.setHighestLevel(2);
+        member.setHighestLevel(ProtocolLevel.HIGHEST);
         cluster.up(member, MemberBootstrap.Intent.RESUME);
     }
 }

@@ -47,8 +47,7 @@ final class RestoredSeedTest {
 
     @BeforeEach
     void restore(@TempDir Path folder) throws IOException {
-        SimulatedMachine original = cluster.grow(1, ProtocolLevel.HIGHEST, RestoredSeedTest::withSum)
-                .get(0);
+        SimulatedMachine original = cluster.grow(1, RestoredSeedTest::withSum).get(0);
         cluster.await(SumMachine.on(original).submitAsync(1L));
         String session = cluster.await(member(original).openClientSession(Duration.ofMinutes(10)))
                 .id();

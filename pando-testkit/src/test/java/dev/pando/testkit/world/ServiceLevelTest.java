@@ -4,17 +4,18 @@ import static dev.pando.testkit.world.LevelRecorder.SERVICE;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.Codec;
 import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
+import dev.pando.Recovery;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.offline.LocalRecovery;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** A service raises its cluster to protocol level 5, and each entry keeps the level at which it entered the log. */
+/** Each entry keeps the level at which it entered the log. */
 final class ServiceLevelTest {
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
 
@@ -30,50 +31,53 @@ final class ServiceLevelTest {
         return cluster.await(member(host).machine(SERVICE).readAsync("", Consistency.LINEARIZABLE));
     }
 
-    private void restart(SimulatedMachine host, int cap) {
-        host.setHighestLevel(5);
-        cluster.restart(host, options -> with(SERVICE).apply(options).maxProtocolLevel(cap));
+    private void restartAll(List<SimulatedMachine> all, int level) {
+        all.forEach(host -> host.setBaseLevel(level));
+        all.forEach(host -> cluster.restart(host, with(SERVICE)));
         cluster.runFor(5_000);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"service, 5", "ledger, 4", "pando/map, 2"})
-    void newClusterStartsAndStaysAtTheLevelOfItsKind(String kind, int level) {
-        MachineType<String, String> type = new MachineType<>("levels", Codec.strings(), Codec.strings(), kind);
-        SimulatedMachine host = cluster.grow(1, /* level= */ 5, with(type)).get(0);
-
-        assertThat(submit(host, type)).isEqualTo(Integer.toString(level));
-        cluster.runFor(5_000);
-        assertThat(member(host).status().nextProtocolLevel()).isEqualTo(level);
     }
 
     @Test
-    void firstMigrationRunsAtLevelFive() {
+    void firstMigrationRunsAtTheBaseline() {
         MachineType<String, String> type = SERVICE.withVersion(1);
-        SimulatedMachine host = cluster.grow(1, /* level= */ 5, with(type)).get(0);
+        SimulatedMachine host = cluster.grow(1, with(type)).get(0);
 
-        assertThat(submit(host, type)).isEqualTo("(5)5");
+        assertThat(submit(host, type)).isEqualTo("(6)6");
     }
 
     @Test
-    void levelFollowsTheOldestMemberAndReplaysKeepEachCommandsLevel() {
-        List<SimulatedMachine> all = cluster.grow(3, /* level= */ 3, with(SERVICE));
+    void replaysKeepEachCommandsLevel() {
+        List<SimulatedMachine> all = cluster.growAtLevel(3, /* level= */ 2, with(SERVICE));
         SimulatedMachine first = all.get(0);
-        restart(first, 5);
-        restart(all.get(1), 5);
         assertThat(submit(first, SERVICE)).isEqualTo("2");
 
-        restart(all.get(2), 4);
+        restartAll(all, /* level= */ 4);
         cluster.await(member(all.get(1)).compactAsync());
         assertThat(submit(first, SERVICE)).isEqualTo("24");
-        assertThat(member(first).status().nextProtocolLevel()).isEqualTo(5);
 
-        restart(all.get(2), 5);
-        assertThat(member(first).committedProtocolLevel()).isEqualTo(5);
+        restartAll(all, ProtocolLevel.BASELINE);
         cluster.await(member(all.get(2)).compactAsync());
-        assertThat(submit(first, SERVICE)).isEqualTo("245");
+        assertThat(submit(first, SERVICE)).isEqualTo("246");
 
-        all.forEach(host -> restart(host, 5));
-        assertThat(all).map(this::read).containsOnly("245");
+        restartAll(all, ProtocolLevel.BASELINE);
+        assertThat(all).map(this::read).containsOnly("246");
+    }
+
+    @Test
+    void recoveryKeepsEachCommandsLevel() {
+        List<SimulatedMachine> all = cluster.growAtLevel(1, /* level= */ 4, with(SERVICE));
+        SimulatedMachine only = all.get(0);
+        submit(only, SERVICE);
+        restartAll(all, ProtocolLevel.BASELINE);
+        submit(only, SERVICE);
+        only.crash();
+
+        Path data = Path.of("/" + only.host());
+        try (Recovery recovery = LocalRecovery.open(only.disk(), new SeededRandom(1), data, ProtocolLevel.HIGHEST)) {
+            recovery.run();
+        }
+
+        cluster.restart(only, with(SERVICE));
+        assertThat(submit(only, SERVICE)).isEqualTo("466");
     }
 }

@@ -7,6 +7,7 @@ import dev.pando.Appended;
 import dev.pando.Entry;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.core.membership.Descent;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
@@ -177,7 +178,9 @@ final class SessionOwnershipTest {
                 null,
                 options.maxEntryBytes(),
                 options.electionTimeoutMs(),
-                5);
+                5,
+                "",
+                Descent.NONE);
         other.kill();
         cluster.runFor(100);
         for (boolean forwarded : new boolean[] {true, false}) {

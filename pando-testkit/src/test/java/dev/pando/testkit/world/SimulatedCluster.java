@@ -20,6 +20,7 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.env.CoreObserver;
@@ -198,11 +199,16 @@ final class SimulatedCluster implements SimulatedMachine.Owner {
     }
 
     /** Starts members with changed options: the first bootstraps the cluster, and the others join it. */
-    List<SimulatedMachine> grow(int members, int level, UnaryOperator<RaftOptions> options) {
+    List<SimulatedMachine> grow(int members, UnaryOperator<RaftOptions> options) {
+        return growAtLevel(members, ProtocolLevel.BASELINE, options);
+    }
+
+    /** Like {@link #grow}, but the members write the log of an earlier release until their base level is changed. */
+    List<SimulatedMachine> growAtLevel(int members, int level, UnaryOperator<RaftOptions> options) {
         List<SimulatedMachine> started = new ArrayList<>();
         for (int i = 0; i < members; i++) {
             SimulatedMachine machine = machine();
-            machine.setHighestLevel(level);
+            machine.setBaseLevel(level);
             machine.tune(options);
             started.add(machine);
             if (i == 0) {
@@ -320,10 +326,17 @@ final class SimulatedCluster implements SimulatedMachine.Owner {
         return cluster;
     }
 
-    /** As {@link #of}, and its members support only this protocol level until a test changes that. */
-    static SimulatedCluster atLevel(int level, int members, long seed) {
+    /** As {@link #of}, but the members lack the highest protocol level. They raise it once a test has upgraded all. */
+    static SimulatedCluster ofPreviousRelease(int members, long seed, UnaryOperator<RaftOptions> options) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
-        cluster.grow(members, level, options -> options);
+        for (int i = 0; i < members; i++) {
+            SimulatedMachine machine = cluster.machine();
+            machine.setHighestLevel(ProtocolLevel.BASELINE);
+            machine.setBaseLevel(ProtocolLevel.HIGHEST);
+            machine.tune(options);
+            MemberBootstrap.Intent intent = i == 0 ? MemberBootstrap.Intent.START : MemberBootstrap.Intent.JOIN;
+            cluster.up(machine, intent, cluster.machines().get(0));
+        }
         return cluster;
     }
 

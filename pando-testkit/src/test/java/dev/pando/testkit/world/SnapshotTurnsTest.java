@@ -11,7 +11,6 @@ import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.service.BlockingSnapshots;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -126,7 +125,7 @@ final class SnapshotTurnsTest {
     }
 
     private List<SimulatedMachine> grow(int members) {
-        List<SimulatedMachine> all = cluster.grow(members, FeatureLevel.WITNESSES, this::withTurns);
+        List<SimulatedMachine> all = cluster.grow(members, this::withTurns);
         cluster.runFor(2_000);
         return all;
     }
@@ -275,7 +274,7 @@ final class SnapshotTurnsTest {
     @Test
     void followersOfALeaderThatGrantsNoTurnsDoNotWait() {
         snapshotMs = 0;
-        List<SimulatedMachine> all = cluster.grow(3, FeatureLevel.WITNESSES, this::withoutTurns);
+        List<SimulatedMachine> all = cluster.grow(3, this::withoutTurns);
         cluster.restart(all.get(1), this::withTurns);
         cluster.restart(all.get(2), this::withTurns);
         cluster.runFor(2_000);

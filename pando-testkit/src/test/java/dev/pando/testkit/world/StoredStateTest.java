@@ -1,5 +1,6 @@
 package dev.pando.testkit.world;
 
+import dev.pando.core.membership.ProtocolLevel;
 import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,7 +50,7 @@ final class StoredStateTest {
     private static final MachineType<Long, Long> LATER = new MachineType<>("later", Codec.longs(), Codec.longs());
 
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
-    private final List<SimulatedMachine> all = cluster.grow(3, /* level= */ 4, build(/* isFixed= */ false));
+    private final List<SimulatedMachine> all = cluster.grow(3, build(/* isFixed= */ false));
     private final SimulatedMachine first = all.get(0);
     private final SimulatedMachine third = all.get(2);
     /** An empty cluster, for tests that choose the protocol level at which it starts. */
@@ -334,8 +335,8 @@ final class StoredStateTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void resultsOfAStateMachineAddedAtLevelThreeAgree(boolean isRead) {
-        List<SimulatedMachine> members = older.grow(3, /* level= */ 3, build(/* isFixed= */ false));
+    void resultsOfAStateMachineThatIsAddedLaterAgree(boolean isRead) {
+        List<SimulatedMachine> members = older.grow(3, build(/* isFixed= */ false));
         for (SimulatedMachine host : members) {
             older.restart(
                     host,
@@ -352,15 +353,15 @@ final class StoredStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, LINEARIZABLE", "3, LOCAL", "4, LOCAL"})
-    void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(int level, Consistency consistency) {
-        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, StoredStateTest::withoutImport);
-        for (SimulatedMachine host : members) {
-            host.setHighestLevel(level);
+    @CsvSource({"LINEARIZABLE", "LOCAL"})
+    void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(Consistency consistency) {
+        List<SimulatedMachine> members = older.growAtLevel(3, /* level= */ 2, StoredStateTest::withoutImport);
+for (SimulatedMachine host : members) {
+host.setBaseLevel(ProtocolLevel.BASELINE);
             older.restart(host, withImport(sumImportedBy(host)));
         }
         members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(20).toNanos()));
-        older.runUntil(() -> older.configuration(members.get(0)).level() == level, 15_000, "the level");
+        older.runUntil(() -> older.configuration(members.get(0)).level() == ProtocolLevel.BASELINE, 15_000, "the level");
         older.runFor(1_000);
         List<SimulatedMachine> followers = older.othersThan(older.leader());
         older.restart(followers.get(0), withImport(7));
@@ -374,13 +375,13 @@ final class StoredStateTest {
 
     @Test
     void memberWithoutTheClustersFilesFailsItsFirstRead() {
-        List<SimulatedMachine> members = older.grow(3, /* level= */ 2, StoredStateTest::withoutImport);
-        for (SimulatedMachine host : members) {
-            host.setHighestLevel(4);
+        List<SimulatedMachine> members = older.growAtLevel(3, /* level= */ 2, StoredStateTest::withoutImport);
+for (SimulatedMachine host : members) {
+host.setBaseLevel(ProtocolLevel.BASELINE);
             older.restart(host, withImport(100));
         }
         members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(20).toNanos()));
-        older.runUntil(() -> older.configuration(members.get(0)).level() == 4, 15_000, "level 4");
+        older.runUntil(() -> older.configuration(members.get(0)).level() == ProtocolLevel.BASELINE, 15_000, "the level");
         SimulatedMachine follower = older.othersThan(older.leader()).get(0);
 
         older.restart(
@@ -448,7 +449,6 @@ final class StoredStateTest {
     @ValueSource(ints = {1, 2})
     void fullMembersAgreeOnInitialFilesWithoutTheWitness(int fullCount) {
         SimulatedMachine witness = cluster.machine();
-        witness.setHighestLevel(4);
         witness.tune(RaftOptions::witness);
         cluster.up(witness, MemberBootstrap.Intent.JOIN, first);
         all.subList(fullCount, all.size())

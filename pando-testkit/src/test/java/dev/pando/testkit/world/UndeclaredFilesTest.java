@@ -1,5 +1,6 @@
 package dev.pando.testkit.world;
 
+import dev.pando.core.membership.ProtocolLevel;
 import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -127,7 +128,6 @@ final class UndeclaredFilesTest {
     private void join(UnaryOperator<RaftOptions> release) {
         SimulatedMachine leader = cluster.leader();
         SimulatedMachine joiner = cluster.machine();
-        joiner.setHighestLevel(4);
         joiner.tune(release);
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, leader);
     }
@@ -150,7 +150,7 @@ final class UndeclaredFilesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void migrationFromTheHeapKeepsTheState(boolean hasSnapshot) {
-        cluster.grow(3, /* level= */ 4, ON_HEAP);
+        cluster.grow(3, ON_HEAP);
         add(SUM, 100);
         if (hasSnapshot) {
             compactAll();
@@ -168,7 +168,7 @@ final class UndeclaredFilesTest {
 
     @Test
     void migrationCanBeRolledBackUntilTheFirstCheckpoint() {
-        cluster.grow(3, /* level= */ 4, ON_HEAP);
+        cluster.grow(3, ON_HEAP);
         add(SUM, 100);
         rollOut(IN_STORE);
         add(SUM, 10);
@@ -180,7 +180,7 @@ final class UndeclaredFilesTest {
 
     @Test
     void addedStoreServesAJoinerThatReplaysTheLog() {
-        cluster.grow(3, /* level= */ 4, WITHOUT_SUM);
+        cluster.grow(3, WITHOUT_SUM);
         rollOut(IN_STORE);
         add(SUM, 100);
 
@@ -193,7 +193,7 @@ final class UndeclaredFilesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void storeWithoutCommandsCanBeUnregistered(boolean isThereFromTheStart) {
-        cluster.grow(3, /* level= */ 4, isThereFromTheStart ? IN_STORE : WITHOUT_SUM);
+        cluster.grow(3, isThereFromTheStart ? IN_STORE : WITHOUT_SUM);
         rollOut(IN_STORE);
         add(OTHER, 1);
         compactAll();
@@ -208,7 +208,7 @@ final class UndeclaredFilesTest {
 
     @Test
     void storeWithoutCommandsCanMoveToTheHeap() {
-        cluster.grow(3, /* level= */ 4, IN_STORE);
+        cluster.grow(3, IN_STORE);
 
         rollOut(ON_HEAP);
 
@@ -217,7 +217,7 @@ final class UndeclaredFilesTest {
 
     @Test
     void checkpointAfterACommandCountsAsUse() {
-        SimulatedMachine first = cluster.grow(3, /* level= */ 4, IN_STORE).get(0);
+        SimulatedMachine first = cluster.grow(3, IN_STORE).get(0);
         add(SUM, 100);
         assertAllRead(100);
         compactAll();
@@ -230,7 +230,7 @@ final class UndeclaredFilesTest {
 
     @Test
     void retiredStoreHaltsNoMember() {
-        cluster.grow(3, /* level= */ 4, IN_STORE);
+        cluster.grow(3, IN_STORE);
         cluster.await(member(cluster.leader()).retireAsync("sum"));
 
         rollOut(IN_STORE);
@@ -240,10 +240,9 @@ final class UndeclaredFilesTest {
         assertThat(add(OTHER, 1)).isOne();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
-    void localReadsAreServedAfterARestartWithoutALeader(int level) {
-        List<SimulatedMachine> members = cluster.grow(3, level, WITHOUT_SUM);
+    @Test
+    void localReadsAreServedAfterARestartWithoutALeader() {
+        List<SimulatedMachine> members = cluster.grow(3, WITHOUT_SUM);
         rollOut(IN_STORE);
         members.forEach(SimulatedMachine::kill);
 
@@ -252,5 +251,20 @@ final class UndeclaredFilesTest {
 
         assertThat(cluster.millisUntil(member(members.get(2)).machine(SUM).readAsync(0L, Consistency.LOCAL)))
                 .isLessThan(10);
+    }
+
+    @Test
+    void streamSnapshotFromBelowLevelThreeIsImportedAfterTheUpgrade() {
+        SimulatedMachine only = cluster.growAtLevel(1, /* level= */ 2, IN_STORE).get(0);
+        add(SUM, 2);
+        cluster.await(member(only).compactAsync());
+
+        only.setBaseLevel(ProtocolLevel.BASELINE);
+        rollOut(IN_STORE);
+        assertThat(add(SUM, 1)).isEqualTo(3);
+
+        cluster.await(member(only).compactAsync());
+        rollOut(IN_STORE);
+        assertThat(add(SUM, 1)).isEqualTo(4);
     }
 }

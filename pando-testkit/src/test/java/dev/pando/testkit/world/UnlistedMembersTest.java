@@ -115,7 +115,6 @@ final class UnlistedMembersTest {
         peers.wipe(first);
         peers.wipe(unlisted.get(0));
         cluster.runFor(5_000);
-        first.setHighestLevel(1); // too old for that cluster's handshake
         peers.run(first);
         cluster.runFor(30_000);
         assertThat(peers.hasData(first)).isFalse();

@@ -10,7 +10,6 @@ import dev.pando.MachineType;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MemberEvent;
 import dev.pando.StateMachine;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -60,7 +59,6 @@ final class UpgradeMistakesTest {
     private void startOldRelease() {
         for (int i = 0; i < 3; i++) {
             SimulatedMachine host = cluster.machine();
-            host.setHighestLevel(FeatureLevel.MACHINE_VERSIONS);
             host.tune(options -> options.machine(OLD, () -> new Release(OLD_RESULT, context -> false)));
             cluster.up(host, all.isEmpty() ? Intent.START : Intent.JOIN, all.toArray(SimulatedMachine[]::new));
             all.add(host);

@@ -16,6 +16,7 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.BackupRestorer;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
@@ -35,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rolling upgrades from a version that supports protocol level 1 to one that also supports level 2. */
+/** Rolling upgrades from the previous release to one that raises the protocol level. */
 @Tag("extended")
 final class UpgradeTest {
-    private static final int OLDER = 1;
-    private static final int NEWER = 2;
+    private static final int OLDER = ProtocolLevel.BASELINE;
+    private static final int NEWER = ProtocolLevel.HIGHEST;
 
-    private final SimulatedCluster cluster = SimulatedCluster.atLevel(OLDER, 3, 1);
+    private final SimulatedCluster cluster = SimulatedCluster.ofPreviousRelease(3, 1, options -> options);
     private final List<SimulatedMachine> machines = List.copyOf(cluster.machines());
     private final SimulatedMachine first = machines.get(0);
     private final SimulatedMachine second = machines.get(1);
@@ -79,7 +80,7 @@ final class UpgradeTest {
 
     private void upgradeAll() {
         machines.forEach(machine -> restart(machine, NEWER));
-        awaitLevel(2, machines);
+        awaitLevel(NEWER, machines);
     }
 
     private RaftException rejection(SimulatedMachine machine) {
@@ -101,9 +102,9 @@ final class UpgradeTest {
         restart(second, NEWER);
         cluster.await(SimulatedCluster.append(second, "two are"));
         cluster.runFor(20_000);
-        machines.forEach(machine -> assertThat(level(machine)).isEqualTo(1));
+        machines.forEach(machine -> assertThat(level(machine)).isEqualTo(OLDER));
         restart(third, NEWER);
-        awaitLevel(2, machines);
+        awaitLevel(NEWER, machines);
         cluster.await(SimulatedCluster.append(third, "all are"));
         assertThat(lines(third)).containsExactly("one is new", "two are", "all are");
     }
@@ -115,7 +116,7 @@ final class UpgradeTest {
         restart(first, OLDER);
         restart(third, NEWER);
         cluster.runFor(20_000);
-        machines.forEach(machine -> assertThat(level(machine)).isEqualTo(1));
+        machines.forEach(machine -> assertThat(level(machine)).isEqualTo(OLDER));
         cluster.await(SimulatedCluster.append(first, "it works"));
     }
 
@@ -128,43 +129,12 @@ final class UpgradeTest {
         restart(third, NEWER);
         cluster.runFor(20_000);
         assertThat(cluster.leader()).isEqualTo(leader);
-        assertThat(level(leader)).isEqualTo(1);
+        assertThat(level(leader)).isEqualTo(OLDER);
 
         upgraded.setHighestLevel(OLDER);
         cluster.up(upgraded, MemberBootstrap.Intent.RESUME);
         cluster.await(SimulatedCluster.append(upgraded, "rolled back"));
         assertThat(lines(upgraded)).containsExactly("rolled back");
-    }
-
-    /** Members at level 1 cannot read the new configuration format, so leaders write it only once none is left. */
-    @Test
-    void newConfigurationFormatIsWrittenOnlyAtTheNewLevel() {
-        restart(first, NEWER);
-        restart(second, NEWER);
-        cluster.runFor(5_000);
-        LocalMember newer = SimulatedCluster.member(first);
-        cluster.await(newer.transferLeadershipAsync(newer.self().id()));
-        SimulatedMachine fourth = cluster.machine();
-        fourth.setHighestLevel(NEWER);
-        cluster.up(fourth, MemberBootstrap.Intent.JOIN, first);
-        assertThat(formats(fourth)).containsOnly(1);
-
-        restart(third, NEWER);
-        awaitLevel(2, List.copyOf(cluster.machines()));
-        SimulatedMachine fifth = cluster.machine();
-        fifth.setHighestLevel(NEWER);
-        cluster.up(fifth, MemberBootstrap.Intent.JOIN, first);
-        List<Integer> formats = formats(fifth);
-        int raised = formats.indexOf(3);
-        assertThat(formats.subList(0, raised)).containsOnly(1);
-        assertThat(formats.subList(raised, formats.size())).containsExactly(3, 3, 3); // raised, joined, promoted
-    }
-
-    private List<Integer> formats(SimulatedMachine of) {
-        return cluster.readAll(of).stream()
-                .filter(entry -> entry.kind() == Entry.Kind.CONFIG)
-                .map(entry -> (int) entry.payload()[0])
-                .toList();
     }
 
     @Test
@@ -173,10 +143,9 @@ final class UpgradeTest {
         restart(second, NEWER);
         cluster.runFor(5_000);
         Status status = SimulatedCluster.member(first).status();
-        assertThat(status.protocolLevel()).isEqualTo(1);
-        assertThat(status.nextProtocolLevel()).isEqualTo(2);
+        assertThat(status.protocolLevel()).isEqualTo(OLDER);
         assertThat(status.members())
-                .filteredOn(member -> member.protocolLevel() == 1)
+                .filteredOn(member -> member.protocolLevel() == OLDER)
                 .singleElement()
                 .satisfies(member -> assertThat(member.address()).isEqualTo(third.address()));
     }
@@ -190,8 +159,8 @@ final class UpgradeTest {
         Map<Path, byte[]> before = third.disk().files();
         third.setHighestLevel(OLDER);
         assertThat(rejection(third))
-                .hasMessageContaining("has reached protocol level 2, but this member supports only up to level 1.")
-                .hasMessageContaining("Run a version of Pando that supports level 2");
+                .hasMessageContaining("has reached protocol level 7, but this member supports only up to level 6.")
+                .hasMessageContaining("Run a version of Pando that supports level 7");
         Map<Path, byte[]> after = third.disk().files();
         assertThat(after.keySet()).isEqualTo(before.keySet());
         before.forEach(
@@ -215,14 +184,14 @@ final class UpgradeTest {
         SimulatedMachine other = leader.equals(first) ? second : first;
         cluster.whenConfigurationIsAppended(leader, third::kill);
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
-        awaitLevel(2, List.of(leader, other));
+        awaitLevel(NEWER, List.of(leader, other));
         assertThat(third.isUp()).isFalse();
 
         third.setHighestLevel(OLDER);
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         cluster.await(SimulatedCluster.append(leader, "without it"));
         cluster.runFor(20_000);
-        assertThat(level(third)).isEqualTo(1);
+        assertThat(level(third)).isEqualTo(OLDER);
         assertThat(SimulatedCluster.member(third).status().leader()).isEmpty();
         assertThat(cluster.leader()).isEqualTo(leader);
 
@@ -238,20 +207,20 @@ final class UpgradeTest {
         List<SimulatedMachine> others = cluster.othersThan(isolated);
         cluster.whenConfigurationIsAppended(isolated, () -> cluster.cutOff(isolated, others));
         restart(third, NEWER);
-        cluster.runUntil(() -> level(isolated) == 2, 10_000, "the level is raised, as its leader sees it");
+        cluster.runUntil(() -> level(isolated) == NEWER, 10_000, "the level is raised, as its leader sees it");
         others.forEach(machine -> restart(machine, OLDER));
         cluster.await(SimulatedCluster.append(others.get(0), "without it"));
-        assertThat(level(isolated)).isEqualTo(2);
+        assertThat(level(isolated)).isEqualTo(NEWER);
 
         cluster.network().healAll();
         cluster.await(SimulatedCluster.append(isolated, "with it"));
-        assertThat(level(isolated)).isEqualTo(1);
+        assertThat(level(isolated)).isEqualTo(OLDER);
         others.get(0).kill(); // the other two are a majority
         cluster.await(SimulatedCluster.append(others.get(1), "with it alone"));
         assertThat(lines(others.get(1))).containsExactly("without it", "with it", "with it alone");
 
         others.forEach(machine -> restart(machine, NEWER));
-        awaitLevel(2, machines);
+        awaitLevel(NEWER, machines);
     }
 
     /** A newer member re-elects the leader that appended the level change, while an older member is connected to it. */
@@ -261,7 +230,7 @@ final class UpgradeTest {
         List<SimulatedMachine> others = cluster.othersThan(raiser);
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, others));
         restart(third, NEWER);
-        cluster.runUntil(() -> level(raiser) == 2, 10_000, "the level is raised, as its leader sees it");
+        cluster.runUntil(() -> level(raiser) == NEWER, 10_000, "the level is raised, as its leader sees it");
         others.forEach(SimulatedMachine::kill);
         SimulatedMachine newer = others.get(0);
         SimulatedMachine older = others.get(1);
@@ -275,11 +244,11 @@ final class UpgradeTest {
         cluster.runFor(1_000);
         assertThat(cluster.leader()).isEqualTo(raiser);
         assertThat(older.member()).isNotNull();
-        assertThat(level(older)).isEqualTo(1);
+        assertThat(level(older)).isEqualTo(OLDER);
 
         cluster.network().healAll();
         restart(older, NEWER);
-        awaitLevel(2, machines);
+        awaitLevel(NEWER, machines);
     }
 
     @Test
@@ -303,28 +272,27 @@ final class UpgradeTest {
                                 .isInstanceOf(JoinException.class)
                                 .hasMessage(
                                         "The cluster refused the join request. " + first.address()
-                                                + ": This cluster has reached protocol level 2, but the connecting member supports at most"
-                                                + " level 1. Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel."));
+                                                + ": This cluster has reached protocol level 7, but the connecting member supports at most"
+                                                + " level 6. Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel."));
         assertThat(cluster.configuration(first).servers()).hasSize(3);
 
         joiner.kill();
         joiner.setHighestLevel(NEWER);
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
-        assertThat(SimulatedCluster.member(joiner).status().protocolLevel()).isEqualTo(2);
+        assertThat(SimulatedCluster.member(joiner).status().protocolLevel()).isEqualTo(NEWER);
     }
 
     @Test
     void maxProtocolLevelOnOneMemberHoldsTheClusterBack() {
-        second.tune(options -> options.maxProtocolLevel(1));
+        second.tune(options -> options.maxProtocolLevel(OLDER));
         machines.forEach(machine -> restart(machine, NEWER));
         cluster.runFor(20_000);
-        machines.forEach(machine -> assertThat(level(machine)).isEqualTo(1));
+        machines.forEach(machine -> assertThat(level(machine)).isEqualTo(OLDER));
         LocalMember held = SimulatedCluster.member(second);
         cluster.await(held.transferLeadershipAsync(held.self().id()));
         cluster.runFor(1_000);
-        assertThat(held.status().nextProtocolLevel()).isEqualTo(2);
         assertThat(held.status().members())
-                .filteredOn(member -> member.protocolLevel() != 2)
+                .filteredOn(member -> member.protocolLevel() != NEWER)
                 .extracting(Status.MemberStatus::id)
                 .containsExactly(held.self().id());
         restart(first, OLDER);
@@ -332,9 +300,9 @@ final class UpgradeTest {
 
         second.tune(options -> options);
         restart(second, NEWER);
-        awaitLevel(2, machines);
+        awaitLevel(NEWER, machines);
 
-        second.tune(options -> options.maxProtocolLevel(1)); // too late
+        second.tune(options -> options.maxProtocolLevel(OLDER)); // too late
         second.kill();
         assertThat(rejection(second)).hasMessageContaining("do not set maxProtocolLevel below that level");
     }
@@ -345,20 +313,20 @@ final class UpgradeTest {
         restart(second, NEWER);
         third.kill();
         cluster.runFor(20_000);
-        assertThat(level(first)).isEqualTo(1);
+        assertThat(level(first)).isEqualTo(OLDER);
         Configuration members = cluster.configuration(first);
         var lost = members.servers().stream()
                 .filter(server -> server.address().equals(third.address()))
                 .findFirst()
                 .orElseThrow();
         cluster.reconfigure(cluster.leader(), new Change.Remove(lost.id()));
-        awaitLevel(2, List.of(first, second));
+        awaitLevel(NEWER, List.of(first, second));
 
         third.setHighestLevel(OLDER); // this version cannot receive the log that has its removal
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         cluster.runFor(5_000);
         assertThat(SimulatedCluster.member(third).status().obstacle())
-                .contains("has reached protocol level 2, but the connecting member supports at most level 1")
+                .contains("has reached protocol level 7, but the connecting member supports at most level 6")
                 .contains("Member " + lost.id().brief()
                         + " is not among the cluster's members: if it was removed, join as a new member instead.");
     }
@@ -375,7 +343,7 @@ final class UpgradeTest {
         cluster.runFor(5_000);
         cluster.whenConfigurationIsAppended(cluster.leader(), third::kill);
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
-        awaitLevel(2, List.of(first, second));
+        awaitLevel(NEWER, List.of(first, second));
         third.setHighestLevel(OLDER);
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
 
@@ -398,9 +366,9 @@ final class UpgradeTest {
     void newClusterRaisesItsLevelImmediately() {
         SimulatedCluster bootstrapped = new SimulatedCluster(3);
         SimulatedMachine alone = bootstrapped.machine();
-        alone.setHighestLevel(NEWER);
+        alone.setBaseLevel(NEWER);
         bootstrapped.up(alone, MemberBootstrap.Intent.START);
-        bootstrapped.runUntil(() -> bootstrapped.configuration(alone).level() == 2, 1_000, "the level is 2");
+        bootstrapped.runUntil(() -> bootstrapped.configuration(alone).level() == NEWER, 1_000, "the level is 7");
     }
 
     @Test
@@ -415,15 +383,15 @@ final class UpgradeTest {
             assertThatExceptionOfType(InvalidDataException.class)
                     .isThrownBy(() -> new BackupRestorer(directory, backup, OLDER))
                     .withMessageStartingWith(
-                            "the backup is from a cluster that had reached protocol level 2, but this member"
-                                    + " supports at most level 1. ");
+                            "the backup is from a cluster that had reached protocol level 7, but this member"
+                                    + " supports at most level 6. ");
             assertThat(directory.identity()).isEmpty();
             new BackupRestorer(directory, backup, NEWER)
                     .run(new MemberId(7, 8), new ClusterId(9, 10), restored.address());
         }
         restored.setHighestLevel(NEWER);
         cluster.up(restored, MemberBootstrap.Intent.RESUME);
-        assertThat(level(restored)).isEqualTo(2);
+        assertThat(level(restored)).isEqualTo(NEWER);
         cluster.await(SimulatedCluster.append(restored, "goes on"));
         assertThat(lines(restored)).containsExactly("kept", "goes on");
     }
@@ -459,10 +427,10 @@ final class UpgradeTest {
             recovery.run();
         }
         first.setHighestLevel(OLDER);
-        assertThat(rejection(first)).hasMessageContaining("has reached protocol level 2");
+        assertThat(rejection(first)).hasMessageContaining("has reached protocol level 7");
         first.setHighestLevel(NEWER);
         cluster.up(first, MemberBootstrap.Intent.RESUME);
         assertThat(cluster.configuration(first).servers()).hasSize(1);
-        assertThat(level(first)).isEqualTo(2);
+        assertThat(level(first)).isEqualTo(NEWER);
     }
 }

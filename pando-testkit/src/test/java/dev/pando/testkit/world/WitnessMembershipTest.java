@@ -14,7 +14,6 @@ import dev.pando.Peer;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Roster;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
@@ -27,7 +26,6 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -43,7 +41,7 @@ final class WitnessMembershipTest {
     private final CompletableFuture<Throwable> joinFailure = new CompletableFuture<>();
 
     private List<SimulatedMachine> fullMembers(int count) {
-        return cluster.grow(count, FeatureLevel.WITNESSES, registering(List.of(A)));
+        return cluster.grow(count, registering(List.of(A)));
     }
 
     private SimulatedMachine startJoining(SimulatedMachine via, UnaryOperator<RaftOptions> options) {
@@ -53,7 +51,6 @@ final class WitnessMembershipTest {
                 joinFailure.complete(cause);
             }
         });
-        joiner.setHighestLevel(FeatureLevel.WITNESSES);
         joiner.tune(options);
         joiner.start(Intent.JOIN, List.of(via.address()));
         return joiner;
@@ -75,44 +72,16 @@ final class WitnessMembershipTest {
     }
 
     @Test
-    void joinRaisesTheLevelAndMarksTheWitness() {
-        SimulatedMachine follower =
-                cluster.grow(2, FeatureLevel.WITNESSES, options -> options).get(1);
-        assertThat(cluster.configuration(follower).level()).isEqualTo(2);
+    void joinMarksTheWitness() {
+        SimulatedMachine follower = cluster.grow(2, options -> options).get(1);
 
         SimulatedMachine witnessHost = addWitness();
         Peer witness = member(witnessHost).self();
 
-        assertThat(cluster.configuration(follower).level()).isEqualTo(4);
         assertThat(member(follower).roster().witnesses()).containsExactly(witness);
         Members reported = Members.of(cluster.await(member(follower).clusterStatus()));
         assertThat(reported.roster()).isEqualTo(member(follower).roster());
         assertThat(reported.status().spareVoters()).isEqualTo(1);
-    }
-
-    /** One member is limited to a protocol level without witnesses. Member 0 leads, and member 1 follows. */
-    @ParameterizedTest
-    @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1"})
-    void joinFailsWhileTheLeaderOrAFollowerIsCapped(int capped, int contacted) {
-        List<SimulatedMachine> full = cluster.grow(2, FeatureLevel.WITNESSES, options -> options);
-        cluster.restart(full.get(capped), options -> options.maxProtocolLevel(3));
-        cluster.runFor(5_000);
-        cluster.await(member(cluster.leader()).transferLeadershipAsync(id(full.get(0))));
-
-        startJoining(full.get(contacted), RaftOptions::witness);
-
-        assertThat(cluster.await(joinFailure)).hasMessageContainingAll("needs protocol level 4", "maxProtocolLevel");
-        assertThat(cluster.configuration(full.get(0)).level()).isEqualTo(2);
-    }
-
-    @Test
-    void witnessCannotBeAddedManuallyBelowLevelFour() {
-        SimulatedMachine leader =
-                cluster.grow(2, FeatureLevel.WITNESSES, options -> options).get(0);
-        Server witness = new Server(new MemberId(1, 1), cluster.machine().address(), /* isWitness= */ true);
-
-        assertThat(cluster.failureOf(force(leader, new Change.AddLearner(witness))))
-                .hasMessageContaining("needs protocol level 4");
     }
 
     @Test
@@ -257,7 +226,7 @@ final class WitnessMembershipTest {
 
     @Test
     void unresponsiveWitnessIsRemoved() {
-        cluster.grow(2, FeatureLevel.WITNESSES, options -> options.removeSilentAfter(Duration.ofSeconds(10)));
+        cluster.grow(2, options -> options.removeSilentAfter(Duration.ofSeconds(10)));
         addWitness().crash();
         cluster.runFor(20_000);
         assertThat(member(cluster.leader()).roster().witnesses()).isEmpty();

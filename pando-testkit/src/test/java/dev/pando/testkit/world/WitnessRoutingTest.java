@@ -12,11 +12,9 @@ import dev.pando.Member;
 import dev.pando.Peer;
 import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
-import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,8 +38,7 @@ final class WitnessRoutingTest {
             .withVersion(1);
 
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
-    private final List<SimulatedMachine> full =
-            cluster.grow(2, FeatureLevel.WITNESSES, options -> options.machine(TYPE, SumMachine::new));
+    private final List<SimulatedMachine> full = cluster.grow(2, options -> options.machine(TYPE, SumMachine::new));
     private final SimulatedMachine witness = cluster.machine();
 
     WitnessRoutingTest() {
@@ -99,31 +96,6 @@ final class WitnessRoutingTest {
             assertThat(reason.code()).isEqualTo(Packet.Refusal.Code.CLOSED);
             assertThat(reason.leader()).isEqualTo(cluster.leader().address());
         });
-    }
-
-    @Test
-    void anOlderClientSeesNoQuorumAtAWitness() {
-        Packet ping = new Packet.Status(/* requestId= */ 0, /* forwarded= */ true);
-
-        assertThat(statusAtLevel(FeatureLevel.WITNESSES - 1, witness, ping).canCommit())
-                .isFalse();
-        assertThat(statusAtLevel(FeatureLevel.WITNESSES, witness, ping).canCommit())
-                .isTrue();
-    }
-
-    private Packet.StatusReply statusAtLevel(int level, SimulatedMachine via, Packet request) {
-        Hello hello = new Hello(
-                /* minLevel= */ 1,
-                /* maxLevel= */ level,
-                member(via).cluster(),
-                /* sender= */ null,
-                /* expected= */ null,
-                /* maxEntryBytes= */ 0,
-                /* electionTimeoutMs= */ 0,
-                /* incarnation= */ 0);
-        Requester client = Requester.sendFrom(cluster.machine(), hello, via, request);
-        cluster.runUntil(() -> !client.statuses().isEmpty(), 5_000, "a status");
-        return client.statuses().get(0);
     }
 
     /** Makes the witness lead, and returns the full member that needs about a second to catch up with it. */

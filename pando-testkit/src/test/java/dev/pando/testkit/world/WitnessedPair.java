@@ -5,7 +5,6 @@ import static dev.pando.testkit.world.JournalMachine.submit;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 
 import dev.pando.RaftOptions;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
 import java.util.List;
@@ -33,7 +32,7 @@ final class WitnessedPair {
 
     WitnessedPair(long seed, UnaryOperator<RaftOptions> options) {
         cluster = new SimulatedCluster(seed);
-        List<SimulatedMachine> full = cluster.grow(2, FeatureLevel.WITNESSES, options);
+        List<SimulatedMachine> full = cluster.grow(2, options);
         first = full.get(0);
         second = full.get(1);
         witness = addWitness();

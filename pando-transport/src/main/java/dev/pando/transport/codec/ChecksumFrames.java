@@ -4,7 +4,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames with which members compare command results: types 200 to 207, at protocol level 2. */
+/** Encodes and decodes the frames with which members compare command results: types 200 to 207. */
 final class ChecksumFrames {
     static final List<FrameType<?>> TYPES =
             List.of(new FrameType<>(200, Packet.Checksums.class, ChecksumFrames::write, ChecksumFrames::checksums));

@@ -25,7 +25,7 @@ public final class Handshake {
     private static final int WELCOME = 2;
     private static final int REJECTION = 3;
 
-    /** Follows the reason of a rejection that has the code of {@code OTHER_CLUSTER}, which older versions know. */
+    /** Follows the reason of a rejection that has the code of {@code OTHER_CLUSTER}. */
     private static final int SUPERSEDED = 1;
 
     /** Likewise follows the reason of a rejection that has the code of {@code CERTIFICATE}. */
@@ -33,6 +33,13 @@ public final class Handshake {
 
     private static final int EXPECTS_NO_POLICY = 1;
     private static final int EXPECTS_POLICY = 2;
+
+    /** Ends the rejection with which Pando 0.7 and earlier respond if the two sides have no level in common. */
+    private static final String UPGRADE_THE_OLDER = "upgrade the older one.";
+
+    private static final String UPGRADE_REMEDY = "Upgrade the cluster through Pando 0.7, or stop all its members and"
+            + " upgrade them together. If a member already runs 0.7, raise or unset its maxProtocolLevel"
+            + " (--max-protocol-level).";
 
     private static final byte[] MAGIC = "PANDO\r\n\0".getBytes(StandardCharsets.US_ASCII);
 
@@ -159,7 +166,7 @@ public final class Handshake {
         int type = in.u8();
         return switch (type) {
             case WELCOME -> welcome(hello, in);
-            case REJECTION -> rejection(in);
+            case REJECTION -> withRemedy(hello, rejection(in));
             default ->
                 throw new WireFormatException(
                         "The first frame is of type " + type + ", neither a welcome nor a rejection.");
@@ -175,6 +182,16 @@ public final class Handshake {
         }
         boolean isSuperseded = code == Verdict.Code.OTHER_CLUSTER && refinement == SUPERSEDED;
         return new Verdict.Refusal(isSuperseded ? Verdict.Code.SUPERSEDED : code, reason);
+    }
+
+    /** A member below the baseline cannot know how to upgrade to this release, so this side adds the remedy. */
+    private static Verdict.Refusal withRemedy(Hello hello, Verdict.Refusal rejection) {
+        boolean isBelowBaseline = rejection.code() == Verdict.Code.LEVEL
+                && hello.minLevel() == ProtocolLevel.BASELINE
+                && rejection.reason().endsWith(UPGRADE_THE_OLDER);
+        return isBelowBaseline
+                ? new Verdict.Refusal(Verdict.Code.LEVEL, rejection.reason() + " " + UPGRADE_REMEDY)
+                : rejection;
     }
 
     private static Verdict.Welcome welcome(Hello hello, Input in) throws WireFormatException {
@@ -229,15 +246,22 @@ public final class Handshake {
     public static Verdict respond(Hello hello, Transport.Acceptor acceptor) {
         int highest = acceptor.highestLevel();
         int level = Math.min(hello.maxLevel(), highest);
-        if (level < Math.max(hello.minLevel(), ProtocolLevel.LOWEST)) {
+        if (level < Math.max(hello.minLevel(), ProtocolLevel.BASELINE)) {
             return new Verdict.Refusal(
                     Verdict.Code.LEVEL,
-                    "The member supports protocol " + levels(ProtocolLevel.LOWEST, highest)
+                    "The member supports protocol " + levels(ProtocolLevel.BASELINE, highest)
                             + ", but the connecting side supports " + levels(hello.minLevel(), hello.maxLevel())
-                            + ": upgrade the older one.");
+                            + ". " + remedyFor(hello));
         }
         Verdict verdict = acceptor.greet(hello);
         return verdict instanceof Verdict.Welcome welcome ? welcome.atLevel(level) : verdict;
+    }
+
+    private static String remedyFor(Hello hello) {
+        if (hello.maxLevel() >= ProtocolLevel.BASELINE) {
+            return "Upgrade the member, and raise or unset its maxProtocolLevel (--max-protocol-level).";
+        }
+        return hello.isOfMember() ? UPGRADE_REMEDY : "Upgrade the client to Pando 0.7 or later.";
     }
 
     private static String levels(int lowest, int highest) {

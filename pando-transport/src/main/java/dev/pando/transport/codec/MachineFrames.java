@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the frames that administer state machines (frame types 128 to 143), and the fields with which
- * other frames name state machines. All of these need protocol level 2.
+ * other frames name state machines.
  */
 final class MachineFrames {
     static final List<FrameType<?>> TYPES = List.of(

@@ -4,7 +4,7 @@ import dev.pando.transport.MuxMessage;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames of a link to a host: types 224 to 239, at protocol level 2. */
+/** Encodes and decodes the frames of a link to a host: types 224 to 239. */
 final class MuxFrames {
     private static final int FIRST_TYPE = 224;
     private static final int LAST_TYPE = 239;

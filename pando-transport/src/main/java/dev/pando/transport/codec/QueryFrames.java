@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Encodes and decodes the query responses that need protocol level 2: frame types 176 to 191. */
+/** Encodes and decodes the query responses other than a plain result: frame types 176 to 191. */
 final class QueryFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(176, Packet.QueryChunk.class, QueryFrames::write, QueryFrames::chunk),

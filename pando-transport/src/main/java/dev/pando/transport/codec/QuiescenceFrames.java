@@ -4,7 +4,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames with which a hosted group quiesces and wakes: types 240 to 243, at protocol level 2. */
+/** Encodes and decodes the frames with which a hosted group quiesces and wakes: types 240 to 243. */
 final class QuiescenceFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(

@@ -59,7 +59,7 @@ final class RaftFrames {
         out.u64(request.round());
         out.records(request.entries());
         if (request.leaseFree()) {
-            out.flag(true); // level 1 has no such field
+            out.flag(true); // the field is left out if it is false
         }
     }
 

@@ -5,7 +5,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames for client sessions that need protocol level 2: frame types 160 to 175. */
+/** Encodes and decodes the frames that close a session or carry a large result: frame types 160 to 175. */
 final class SessionFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(160, Packet.CloseSession.class, SessionFrames::write, SessionFrames::closeSession),

@@ -10,9 +10,8 @@ import java.util.List;
 /**
  * Encodes and decodes the versions of the state machines that a frame lists.
  *
- * <p>Versions need protocol level 4, and the layout of the list is older. They therefore follow the list, in the same
- * order, at the end of the frame. They are left out if they are all 0, so that the frame stays as older releases know
- * it. The read methods take the decoded list, and return it with the versions.
+ * <p>The versions follow the list, in the same order, at the end of the frame. They are left out if they are all 0. The
+ * read methods take the decoded list, and return it with the versions.
  */
 final class VersionFields {
     private static final int MEMBER_ID_BYTES = 2 * Long.BYTES;

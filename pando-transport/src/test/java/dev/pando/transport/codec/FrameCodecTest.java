@@ -157,7 +157,7 @@ final class FrameCodecTest {
                 .map(each -> new Packet.MachineRef(each.name(), each.kind()))
                 .toList();
         for (Packet packet : List.of(
-                new Packet.Raft(new Message.AppendRequest(server.id(), server.id(), 1, 0, 0, entry, 0, 0)),
+                new Packet.Raft(new Message.AppendRequest(server.id(), server.id(), 1, 0, 0, entry, 0, 0, false)),
                 new Packet.TailEntries(1, entry),
                 new Packet.Stored(1, 0, entry, 1, 1),
                 new Packet.Reconfigured(1, 1, largest),
@@ -214,7 +214,7 @@ final class FrameCodecTest {
                 List.of(entries.get(0), entries.get(2)),
                 List.of(entries.get(1)),
                 List.of(entries.get(0), entries.get(0)))) {
-            byte[] content = content(new Packet.Raft(new Message.AppendRequest(id, id, 7, 10, 5, wrong, 0, 0)));
+            byte[] content = content(new Packet.Raft(new Message.AppendRequest(id, id, 7, 10, 5, wrong, 0, 0, false)));
             assertThatThrownBy(() -> FrameCodec.decode(content)).isInstanceOf(WireFormatException.class);
         }
     }

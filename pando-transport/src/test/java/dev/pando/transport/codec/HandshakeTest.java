@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the encoding of handshake messages and the negotiation of the protocol level. */
 @Tag("extended")
 final class HandshakeTest {
-    private static final Hello OFFER = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
+    private static final Hello OFFER = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE);
     private static final ClusterId CLUSTER = new ClusterId(1, 2);
     private static final MemberId MEMBER = new MemberId(3, 4);
 
@@ -45,12 +45,14 @@ final class HandshakeTest {
 
     @Test
     void aWelcomeStatesTheElectionTimeoutAfterTheFieldsThatOlderVersionsRead() throws WireFormatException {
-        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300);
+        Verdict.Welcome welcome =
+                new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 5, Optional.empty());
         byte[] content = content(Handshake.encode(welcome));
 
         assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(welcome);
         assertThat(Arrays.copyOf(content, content.length - Integer.BYTES))
-                .isEqualTo(content(Handshake.encode(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7))));
+                .isEqualTo(content(Handshake.encode(
+                        new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 0, Descent.NONE, 5, Optional.empty()))));
     }
 
     @Test
@@ -61,7 +63,7 @@ final class HandshakeTest {
 
         assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(welcome);
         assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length - Integer.BYTES)))
-                .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300));
+                .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 5, Optional.empty()));
     }
 
     @ParameterizedTest
@@ -75,7 +77,7 @@ final class HandshakeTest {
                 .isEqualTo(welcome.atLevel(1))
                 .isEqualTo(welcome);
         assertThat(Handshake.decodeVerdict(OFFER, Arrays.copyOf(content, content.length - 1)))
-                .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300));
+                .isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300, Descent.NONE, 5, Optional.empty()));
     }
 
     @Test
@@ -102,7 +104,7 @@ final class HandshakeTest {
                 clusters.stream().collect(Collectors.toMap(cluster -> cluster, cluster -> member)),
                 IntStream.range(1, 900).mapToObj(port -> "host:" + port).toList());
         Hello hello = new Hello(1, 1, new ClusterId(0, 7), member, member, 1, 1, 1, "h".repeat(260), descent);
-        Verdict welcome = new Verdict.Welcome(1, hello.cluster(), member, 1, 1, 1, 0, descent);
+        Verdict welcome = new Verdict.Welcome(1, hello.cluster(), member, 1, 1, 1, 0, descent, 1, Optional.empty());
 
         assertThat(Handshake.encode(hello)).hasSizeLessThan(FrameBound.HANDSHAKE_BYTES);
         assertThat(Handshake.decodeHello(content(Handshake.encode(hello)))).isEqualTo(hello);
@@ -133,7 +135,11 @@ final class HandshakeTest {
                                     w.member(),
                                     w.maxEntryBytes(),
                                     w.incarnation(),
-                                    w.priority()));
+                                    w.priority(),
+                                    0,
+                                    Descent.NONE,
+                                    w.maxEntryBytes(),
+                                    Optional.empty()));
                 } else if (verdict instanceof Verdict.Refusal r
                         && r.code() == Verdict.Code.SUPERSEDED
                         && i == content.length - 1) {
@@ -171,30 +177,58 @@ final class HandshakeTest {
 
     @Test
     void theHighestCommonLevelIsChosen() {
-        Transport.Acceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
-        for (int highest : new int[] {1, 2, 65_535}) {
-            Hello hello = new Hello(0, highest, CLUSTER, MEMBER, null, 5, 5, 6);
+        Transport.Acceptor acceptor = new RecordingAcceptor(
+                new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7, 0, Descent.NONE, 5, Optional.empty()));
+        for (int highest : new int[] {6, 7, 65_535}) {
+            Hello hello = new Hello(0, highest, CLUSTER, MEMBER, null, 5, 5, 6, "", Descent.NONE);
             assertThat(Handshake.respond(hello, acceptor))
-                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 7), CLUSTER, MEMBER, 5, 6, 7));
+                    .isEqualTo(new Verdict.Welcome(
+                            Math.min(highest, 7), CLUSTER, MEMBER, 5, 6, 7, 0, Descent.NONE, 5, Optional.empty()));
         }
     }
 
     @Test
+    void peerBelowTheBaselineIsRejectedWithTheRemedy() {
+        RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Refusal(Verdict.Code.CLOSED, "Not asked."));
+        Hello member = new Hello(2, 5, CLUSTER, MEMBER, null, 5, 5, 6, "", Descent.NONE);
+        Hello client = new Hello(1, 5, CLUSTER, null, null, 0, 0, 0, "", Descent.NONE);
+
+        assertThat(Handshake.respond(member, acceptor))
+                .asString()
+                .contains("LEVEL", "through Pando 0.7", "upgrade them together", "maxProtocolLevel");
+        assertThat(Handshake.respond(client, acceptor)).asString().contains("Upgrade the client to Pando 0.7");
+    }
+
+    @Test
+    void rejectionByAMemberBelowTheBaselineGainsTheRemedy() throws WireFormatException {
+        String reason = "The member supports protocol levels 1 to 5, but the connecting side supports levels 6 to 7:"
+                + " upgrade the older one.";
+        byte[] rejection = content(Handshake.encode(new Verdict.Refusal(Verdict.Code.LEVEL, reason)));
+
+        assertThat(Handshake.decodeVerdict(Hello.client(CLUSTER), rejection))
+                .asString()
+                .contains(reason, "through Pando 0.7");
+    }
+
+    @Test
     void disjointLevelsAreRejectedWithBothRangesBeforeTheAcceptorRuns() {
-        RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
-        assertThat(Handshake.respond(new Hello(8, 9, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
-                .isEqualTo(new Verdict.Refusal(
-                        Verdict.Code.LEVEL,
-                        "The member supports protocol levels 1 to 7, but the connecting side supports levels 8 "
-                                + "to 9: upgrade the older one."));
-        assertThat(Handshake.respond(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
+        RecordingAcceptor acceptor = new RecordingAcceptor(
+                new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7, 0, Descent.NONE, 5, Optional.empty()));
+        assertThat(Handshake.respond(new Hello(8, 9, CLUSTER, MEMBER, null, 5, 5, 6, "", Descent.NONE), acceptor))
+                .isEqualTo(
+                        new Verdict.Refusal(
+                                Verdict.Code.LEVEL,
+                                "The member supports protocol levels 6 to 7, but the connecting side supports levels 8 "
+                                        + "to 9. Upgrade the member, and raise or unset its maxProtocolLevel (--max-protocol-level)."));
+        assertThat(Handshake.respond(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6, "", Descent.NONE), acceptor))
                 .isInstanceOf(Verdict.Refusal.class);
         assertThat(acceptor.hellos()).isEmpty();
     }
 
     @Test
     void aWelcomeToALevelThatWasNotOfferedIsAnError() {
-        byte[] content = content(Handshake.encode(new Verdict.Welcome(4, CLUSTER, MEMBER, 5, 6, 7)));
+        byte[] content = content(Handshake.encode(
+                new Verdict.Welcome(4, CLUSTER, MEMBER, 5, 6, 7, 0, Descent.NONE, 5, Optional.empty())));
         assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, content))
                 .isInstanceOf(WireFormatException.class)
                 .hasMessageContaining("level 4")
@@ -203,13 +237,14 @@ final class HandshakeTest {
 
     @Test
     void levelsInTheWrongOrderAreAnError() {
-        byte[] content = content(Handshake.encode(new Hello(3, 1, CLUSTER, null, null, 0, 0, 0)));
+        byte[] content = content(Handshake.encode(new Hello(3, 1, CLUSTER, null, null, 0, 0, 0, "", Descent.NONE)));
         assertThatThrownBy(() -> Handshake.decodeHello(content)).isInstanceOf(WireFormatException.class);
     }
 
     @Test
     void anEntryBoundAbove64MiBIsAnErrorSinceItWouldRaiseTheFrameBound() {
-        byte[] content = content(Handshake.encode(new Verdict.Welcome(1, CLUSTER, MEMBER, (64 << 20) + 1, 6, 7)));
+        byte[] content = content(Handshake.encode(new Verdict.Welcome(
+                1, CLUSTER, MEMBER, (64 << 20) + 1, 6, 7, 0, Descent.NONE, (64 << 20) + 1, Optional.empty())));
         assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, content))
                 .isInstanceOf(WireFormatException.class)
                 .hasMessageContaining("64 MiB");
@@ -222,8 +257,9 @@ final class HandshakeTest {
 
     @Test
     void aHelloEndsWithTheSendersAddressIfItStatesOne() throws WireFormatException {
-        Hello with = new Hello(1, 2, OFFER.cluster(), null, null, 3, 4, 5, "a:1");
-        byte[] without = content(Handshake.encode(new Hello(1, 2, OFFER.cluster(), null, null, 3, 4, 5)));
+        Hello with = new Hello(1, 2, OFFER.cluster(), null, null, 3, 4, 5, "a:1", Descent.NONE);
+        byte[] without =
+                content(Handshake.encode(new Hello(1, 2, OFFER.cluster(), null, null, 3, 4, 5, "", Descent.NONE)));
 
         byte[] encoded = content(Handshake.encode(with));
 

@@ -3,6 +3,7 @@ package dev.pando.transport.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.testsupport.Sweep;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
@@ -151,7 +152,7 @@ final class HostileFramesTest {
 
     @Test
     void mutatedHandshakesDecodeOrGiveAnError() throws Exception {
-        byte[] hello = Handshake.encode(new Hello(1, 3, new ClusterId(1, 2), null, null, 5, 6, 0));
+        byte[] hello = Handshake.encode(new Hello(1, 3, new ClusterId(1, 2), null, null, 5, 6, 0, "", Descent.NONE));
         byte[] content = Arrays.copyOfRange(hello, Handshake.magic().length + FrameCodec.LENGTH_BYTES, hello.length);
         for (int i = 0; i < ROUNDS; i++) {
             byte[] mutated = mutated(content);

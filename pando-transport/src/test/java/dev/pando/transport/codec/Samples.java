@@ -9,6 +9,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
@@ -23,7 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /** Samples of every packet and handshake message. Their names are the keys of the golden files. */
 public final class Samples {
@@ -163,20 +164,7 @@ public final class Samples {
     }
 
     private static Map<String, Packet> hostPackets() {
-        List<HostPacket.RosterEntry> roster = Stream.of(HostPacket.Role.values())
-                .map(role -> new HostPacket.RosterEntry(new Server(A, "a:1"), role))
-                .toList();
         Map<String, Packet> samples = new LinkedHashMap<>();
-        samples.put("Locate", new HostPacket.Locate("g"));
-        samples.put("Located", new HostPacket.Located(CLUSTER, true, List.of("a:1", "b:2")));
-        samples.put("ListReplicas", new HostPacket.ListReplicas("g"));
-        for (HostPacket.State state : HostPacket.State.values()) {
-            HostPacket.Replica replica = state == HostPacket.State.RUNNING
-                    ? new HostPacket.Replica("g", state, "it threw", CLUSTER, A, true, 7, 12, B, roster, -2)
-                    : new HostPacket.Replica("", state, "", ClusterId.UNKNOWN, null, false, 0, 0, null, List.of(), 0);
-            samples.put(
-                    "ReplicaPage-" + state, new HostPacket.ReplicaPage("a:1", List.of("b:2"), List.of(replica), true));
-        }
         for (HostPacket.Operation operation : HostPacket.Operation.values()) {
             samples.put(
                     "Operate-" + operation, new HostPacket.Operate(21, operation, "g", CLUSTER, A, List.of("b:2"), 9));
@@ -205,10 +193,12 @@ public final class Samples {
         samples.put("VoteRequest-transfer", new Packet.Raft(new Message.VoteRequest(A, B, 7, 13, 6, false, true)));
         samples.put("VoteResponse", new Packet.Raft(new Message.VoteResponse(A, B, 7, true, false)));
         samples.put("VoteResponse-pre", new Packet.Raft(new Message.VoteResponse(A, B, 7, false, true)));
-        samples.put("AppendRequest", new Packet.Raft(new Message.AppendRequest(A, B, 7, 10, 5, entries(), 9, 0x1112)));
+        samples.put(
+                "AppendRequest",
+                new Packet.Raft(new Message.AppendRequest(A, B, 7, 10, 5, entries(), 9, 0x1112, false)));
         samples.put(
                 "AppendRequest-heartbeat",
-                new Packet.Raft(new Message.AppendRequest(A, B, 7, 0, 0, List.of(), 9, 0x1112)));
+                new Packet.Raft(new Message.AppendRequest(A, B, 7, 0, 0, List.of(), 9, 0x1112, false)));
         samples.put("AppendResponse", new Packet.Raft(new Message.AppendResponse(A, B, 7, true, 13, 0, 0, 0x1112)));
         samples.put(
                 "AppendResponse-rejected",
@@ -344,21 +334,25 @@ public final class Samples {
 
     static Map<String, Hello> hellos() {
         Map<String, Hello> samples = new LinkedHashMap<>();
-        samples.put("Hello", new Hello(1, 3, CLUSTER, A, B, 1 << 20, 1_000, 77));
-        samples.put("Hello-client", new Hello(1, 1, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-2", new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-3", new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-4", new Hello(1, 4, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-5", new Hello(1, 5, ClusterId.UNKNOWN, null, null, 0, 0, 0));
-        samples.put("Hello-client-6", new Hello(1, 6, ClusterId.UNKNOWN, null, null, 0, 0, 0));
+        samples.put("Hello", new Hello(1, 3, CLUSTER, A, B, 1 << 20, 1_000, 77, "", Descent.NONE));
+        samples.put("Hello-client", new Hello(1, 1, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE));
+        samples.put("Hello-client-2", new Hello(1, 2, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE));
+        samples.put("Hello-client-3", new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE));
+        samples.put("Hello-client-4", new Hello(1, 4, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE));
+        samples.put("Hello-client-5", new Hello(1, 5, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE));
+        samples.put("Hello-client-6", new Hello(1, 6, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE));
         samples.put("Hello-client-7", Hello.client(ClusterId.UNKNOWN));
         return samples;
     }
 
     static Map<String, Verdict> verdicts() {
         Map<String, Verdict> samples = new LinkedHashMap<>();
-        samples.put("Welcome", new Verdict.Welcome(1, CLUSTER, B, 1 << 20, 78, 9));
-        samples.put("Welcome-timeout", new Verdict.Welcome(2, CLUSTER, B, 1 << 20, 78, 9, 1_000));
+        samples.put(
+                "Welcome",
+                new Verdict.Welcome(1, CLUSTER, B, 1 << 20, 78, 9, 0, Descent.NONE, 1 << 20, Optional.empty()));
+        samples.put(
+                "Welcome-timeout",
+                new Verdict.Welcome(2, CLUSTER, B, 1 << 20, 78, 9, 1_000, Descent.NONE, 1 << 20, Optional.empty()));
         for (Verdict.Code code : Verdict.Code.values()) {
             samples.put("Refusal-" + code, new Verdict.Refusal(code, "Cluster 1, not 2."));
         }

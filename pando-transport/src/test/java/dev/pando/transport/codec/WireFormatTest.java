@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
@@ -13,14 +14,24 @@ import dev.pando.transport.spi.WireFormat;
 import java.net.ProtocolException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the encoding that custom transports use. */
 final class WireFormatTest {
     private static final Hello HELLO = Hello.client(new ClusterId(1, 2));
-    private static final Verdict.Welcome WELCOME =
-            new Verdict.Welcome(Hello.LEVEL, new ClusterId(1, 2), new MemberId(3, 4), 1 << 20, 5, 6, 700);
+    private static final Verdict.Welcome WELCOME = new Verdict.Welcome(
+            Hello.LEVEL,
+            new ClusterId(1, 2),
+            new MemberId(3, 4),
+            1 << 20,
+            5,
+            6,
+            700,
+            Descent.NONE,
+            1 << 20,
+            Optional.empty());
 
     @Test
     void everyPacketIsItsTcpFrameWithoutTheLength() throws ProtocolException {

@@ -5,6 +5,7 @@ import static dev.pando.transport.tcp.TestTcpOptions.longTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
@@ -306,7 +307,7 @@ final class BadInputTest {
     void disjointProtocolLevelsAreRejected() throws IOException, InterruptedException {
         try (LoopbackServer server = new LoopbackServer(longTimeouts());
                 RawPeer peer = RawPeer.connect(server.port())) {
-            peer.send(Handshake.encode(new Hello(8, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
+            peer.send(Handshake.encode(new Hello(8, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE)));
             assertThat(new String(peer.receiveUntilClosed(), StandardCharsets.UTF_8))
                     .endsWith(
                             "The member supports protocol levels 1 to 7, but the connecting side supports levels 8 to "

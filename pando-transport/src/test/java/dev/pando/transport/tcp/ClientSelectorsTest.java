@@ -4,6 +4,7 @@ import static dev.pando.transport.tcp.TestTcpOptions.longTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -50,7 +51,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClientSelectorsTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
-    private static final Hello MEMBER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
+    private static final Hello MEMBER =
+            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8, "", Descent.NONE);
 
     private final TrackingThreads threads = new TrackingThreads();
     private final RecordingAcceptor acceptor = new RecordingAcceptor(LoopbackServer.WELCOME);

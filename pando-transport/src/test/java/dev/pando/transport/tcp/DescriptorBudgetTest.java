@@ -3,6 +3,7 @@ package dev.pando.transport.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("real-clock")
 final class DescriptorBudgetTest {
     private static final Hello MEMBER =
-            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, new MemberId(3, 4), null, 1 << 20, 1_000, 8);
+            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, new MemberId(3, 4), null, 1 << 20, 1_000, 8, "", Descent.NONE);
 
     private volatile long nowNanos;
     private volatile DescriptorUsage usage = new DescriptorUsage(1_024, 25);

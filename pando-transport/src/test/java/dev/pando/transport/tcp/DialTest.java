@@ -5,6 +5,7 @@ import static dev.pando.transport.tcp.TestTcpOptions.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,11 +55,12 @@ final class DialTest {
     private static final MemberId WANTED = new MemberId(1, 2);
     private static final Verdict.Welcome WELCOME = welcome(CLUSTER, 1);
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
-    private static final Hello MEMBER = new Hello(1, Hello.LEVEL, CLUSTER, new MemberId(3, 4), WANTED, 1 << 20, 200, 9);
+    private static final Hello MEMBER =
+            new Hello(1, Hello.LEVEL, CLUSTER, new MemberId(3, 4), WANTED, 1 << 20, 200, 9, "", Descent.NONE);
 
     /** Each address gets a turn of half the hello's election timeout, which here does not end during a test. */
-    private static final Hello LONG_TURNS =
-            new Hello(1, Hello.LEVEL, CLUSTER, new MemberId(3, 4), WANTED, 1 << 20, RealClock.TIMEOUT_MS, 9);
+    private static final Hello LONG_TURNS = new Hello(
+            1, Hello.LEVEL, CLUSTER, new MemberId(3, 4), WANTED, 1 << 20, RealClock.TIMEOUT_MS, 9, "", Descent.NONE);
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final Map<InetAddress, Integer> ports = new ConcurrentHashMap<>();
@@ -152,7 +155,8 @@ final class DialTest {
     void aClientThatLeavesOneAddressGetsAnother() throws Exception {
         inDns = List.of(at(2, serve(WELCOME)), at(3, serve(welcome(CLUSTER, 2))));
         Transport dialler = dialler(options());
-        Hello withLongTurns = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 0, RealClock.TIMEOUT_MS, 0);
+        Hello withLongTurns =
+                new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 0, RealClock.TIMEOUT_MS, 0, "", Descent.NONE);
 
         dialler.connect(NAME, withLongTurns, handler);
         Verdict.Welcome first = Await.next(handler, Event.Opened.class).welcome();
@@ -227,7 +231,7 @@ final class DialTest {
         int port = dialler.listen("127.0.0.1:0", acceptor).port();
         Transport moved = new TcpTransport(options().build());
         resources.add(moved);
-        Hello fromWanted = new Hello(1, Hello.LEVEL, CLUSTER, WANTED, null, 1 << 20, 200, 1);
+        Hello fromWanted = new Hello(1, Hello.LEVEL, CLUSTER, WANTED, null, 1 << 20, 200, 1, "", Descent.NONE);
         moved.connect("127.0.0.1:" + port, fromWanted, new RecordingHandler());
         Await.next(acceptor.accepted());
 
@@ -245,7 +249,8 @@ final class DialTest {
     }
 
     private static Verdict.Welcome welcome(ClusterId cluster, long incarnation) {
-        return new Verdict.Welcome(Hello.LEVEL, cluster, WANTED, 1 << 20, incarnation, 0, 200);
+        return new Verdict.Welcome(
+                Hello.LEVEL, cluster, WANTED, 1 << 20, incarnation, 0, 200, Descent.NONE, 1 << 20, Optional.empty());
     }
 
     private static TcpOptions.Builder options() {

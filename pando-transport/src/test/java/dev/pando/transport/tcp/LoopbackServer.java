@@ -3,6 +3,7 @@ package dev.pando.transport.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Hello;
@@ -13,11 +14,21 @@ import dev.pando.transport.testing.RecordingAcceptor;
 import dev.pando.transport.testing.RecordingHandler;
 import dev.pando.transport.testing.RecordingHandler.Event;
 import java.io.IOException;
+import java.util.Optional;
 
 /** A server on loopback with one healthy client, which shows whether other connections disturb the server. */
 final class LoopbackServer implements AutoCloseable {
-    static final Verdict.Welcome WELCOME =
-            new Verdict.Welcome(Hello.LEVEL, new ClusterId(7, 8), new MemberId(1, 2), 1 << 20, 3, 4);
+    static final Verdict.Welcome WELCOME = new Verdict.Welcome(
+            Hello.LEVEL,
+            new ClusterId(7, 8),
+            new MemberId(1, 2),
+            1 << 20,
+            3,
+            4,
+            0,
+            Descent.NONE,
+            1 << 20,
+            Optional.empty());
 
     private final TrackingThreads threads = new TrackingThreads();
     private final RecordingAcceptor acceptor = new RecordingAcceptor(WELCOME);

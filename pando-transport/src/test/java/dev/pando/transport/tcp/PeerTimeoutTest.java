@@ -3,6 +3,7 @@ package dev.pando.transport.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Hello;
@@ -11,6 +12,7 @@ import dev.pando.transport.testing.RecordingAcceptor;
 import dev.pando.transport.testing.RecordingHandler;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +46,10 @@ final class PeerTimeoutTest {
                 /* maxEntryBytes= */ 1,
                 /* incarnation= */ 3,
                 /* priority= */ 0,
-                electionTimeoutMs));
+                electionTimeoutMs,
+                Descent.NONE,
+                1,
+                Optional.empty()));
         RecordingHandler handler = new RecordingHandler();
         try (TcpTransport transport = new TcpTransport(options.build())) {
             int port = transport.listen("127.0.0.1:0", acceptor).port();

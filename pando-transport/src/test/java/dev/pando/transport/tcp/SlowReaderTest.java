@@ -5,6 +5,7 @@ import static dev.pando.transport.tcp.TestTcpOptions.longTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
 @Tag("real-clock")
 @Tag("slow")
 final class SlowReaderTest {
-    private static final Hello MEMBER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
+    private static final Hello MEMBER =
+            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8, "", Descent.NONE);
     private static final long STEP_MS = 250;
 
     /** The peers run side by side, because each has to outlast the peer timeout. */

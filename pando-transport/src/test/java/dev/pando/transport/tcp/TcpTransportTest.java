@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -30,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -181,8 +183,17 @@ final class TcpTransportTest {
     @Test
     void clientAdoptsTheMembersEntrySizeLimit() throws IOException, InterruptedException {
         int large = 32 << 20;
-        RecordingAcceptor member = new RecordingAcceptor(
-                new Verdict.Welcome(1, LoopbackServer.WELCOME.cluster(), LoopbackServer.WELCOME.member(), large, 0, 0));
+        RecordingAcceptor member = new RecordingAcceptor(new Verdict.Welcome(
+                1,
+                LoopbackServer.WELCOME.cluster(),
+                LoopbackServer.WELCOME.member(),
+                large,
+                0,
+                0,
+                0,
+                Descent.NONE,
+                large,
+                Optional.empty()));
         Transport.Listening listening =
                 transport(longTimeouts().maxEntryBytes(large), new Sockets()).listen(":0", member);
         Connection client = transport().connect(local(listening.port()), CLIENT, clientHandler);
@@ -252,7 +263,7 @@ final class TcpTransportTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFrameThatArrivesSlowlyCountsAsProgressAndIsReportedToItsSender(boolean isMember) throws Exception {
-        Hello member = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
+        Hello member = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8, "", Descent.NONE);
         int port = transport(withoutKeepalives(), new Sockets())
                 .listen(":0", acceptor)
                 .port();

@@ -52,11 +52,11 @@ public final class Throughput {
         Packet small = new Packet.Raft(
                 new Message.AppendResponse(new MemberId(1, 2), new MemberId(3, 4), 5, true, 6, 7, 8, 9));
         LogEntry entry = LogEntry.encode(0, 1, 1, 1, Proposal.data(new byte[256]));
-        Packet oneEntry = new Packet.Raft(
-                new Message.AppendRequest(new MemberId(1, 2), new MemberId(3, 4), 1, 0, 0, List.of(entry), 0, 0));
+        Packet oneEntry = new Packet.Raft(new Message.AppendRequest(
+                new MemberId(1, 2), new MemberId(3, 4), 1, 0, 0, List.of(entry), 0, 0, false));
         LogEntry large = LogEntry.encode(0, 1, 1, 1, Proposal.data(new byte[1 << 20]));
-        Packet largeEntry = new Packet.Raft(
-                new Message.AppendRequest(new MemberId(1, 2), new MemberId(3, 4), 1, 0, 0, List.of(large), 0, 0));
+        Packet largeEntry = new Packet.Raft(new Message.AppendRequest(
+                new MemberId(1, 2), new MemberId(3, 4), 1, 0, 0, List.of(large), 0, 0, false));
         for (int round = 0; round < 3; round++) {
             measure("86-byte response", small, 3_000_000);
             measure("one entry of 256 bytes", oneEntry, 1_000_000);

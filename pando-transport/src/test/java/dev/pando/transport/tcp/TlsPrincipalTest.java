@@ -3,6 +3,7 @@ package dev.pando.transport.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
@@ -122,7 +123,9 @@ final class TlsPrincipalTest {
                 /* expected= */ null,
                 /* maxEntryBytes= */ 1024,
                 /* electionTimeoutMs= */ 1000,
-                /* incarnation= */ 1);
+                /* incarnation= */ 1,
+                "",
+                Descent.NONE);
 
         RecordingHandler handler = dial(transport(CA.clientNamed("CN=a")), transport(CA.memberNamed("CN=a")), ofMember);
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Hello;
 import dev.pando.transport.TlsOptions;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TlsSourcesTest {
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
     private static final Hello MEMBER =
-            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, new MemberId(3, 4), null, 1 << 20, 1_000, 8);
+            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, new MemberId(3, 4), null, 1 << 20, 1_000, 8, "", Descent.NONE);
     private static final List<String> PANDO = List.of("spiffe://example.org/pando");
     private static final String ADMITTED = "admitted";
 

@@ -3,6 +3,7 @@ package dev.pando.transport.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -40,8 +41,10 @@ final class TlsTest {
     private static final MemberId SELF = LoopbackServer.WELCOME.member();
     private static final MemberId OTHER = new MemberId(3, 4);
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
-    private static final Hello MEMBER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, OTHER, null, 1 << 20, 1_000, 8);
-    private static final Hello JOINER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
+    private static final Hello MEMBER =
+            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, OTHER, null, 1 << 20, 1_000, 8, "", Descent.NONE);
+    private static final Hello JOINER =
+            new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8, "", Descent.NONE);
 
     @TempDir
     private Path directory;

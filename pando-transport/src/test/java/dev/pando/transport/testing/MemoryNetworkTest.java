@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -14,14 +15,15 @@ import dev.pando.transport.testing.RecordingHandler.Event;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Tests the in-memory network's faults and determinism. */
 final class MemoryNetworkTest {
     private static final ClusterId CLUSTER = new ClusterId(7, 8);
-    private static final Verdict.Welcome WELCOME =
-            new Verdict.Welcome(Hello.LEVEL, CLUSTER, new MemberId(1, 2), 1 << 20, 9, 10, 300);
+    private static final Verdict.Welcome WELCOME = new Verdict.Welcome(
+            Hello.LEVEL, CLUSTER, new MemberId(1, 2), 1 << 20, 9, 10, 300, Descent.NONE, 1 << 20, Optional.empty());
     private static final Hello CLIENT = Hello.client(CLUSTER);
     private static final long SECOND = 1_000_000_000L;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.transport.Connection;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -43,8 +45,8 @@ public abstract class TransportContract {
     /** The accepting member. */
     protected static final MemberId MEMBER = new MemberId(1, 2);
 
-    private static final Verdict.Welcome WELCOME =
-            new Verdict.Welcome(Hello.LEVEL, CLUSTER, MEMBER, 1 << 20, 9, 10, 300);
+    private static final Verdict.Welcome WELCOME = new Verdict.Welcome(
+            Hello.LEVEL, CLUSTER, MEMBER, 1 << 20, 9, 10, 300, Descent.NONE, 1 << 20, Optional.empty());
 
     private static final MemberId OTHER = new MemberId(3, 4);
     private static final int TIMEOUT_SECONDS = 20;
@@ -56,7 +58,7 @@ public abstract class TransportContract {
 
     /** The hello of the connecting side: a member's, unless a subclass chooses another. */
     protected Hello hello() {
-        return new Hello(1, Hello.LEVEL, CLUSTER, OTHER, MEMBER, 1 << 20, 1_000, 8);
+        return new Hello(1, Hello.LEVEL, CLUSTER, OTHER, MEMBER, 1 << 20, 1_000, 8, "", Descent.NONE);
     }
 
     /**
@@ -189,7 +191,7 @@ public abstract class TransportContract {
         }
         for (LogEntry entry : entries) {
             Packet packet = new Packet.Raft(
-                    new Message.AppendRequest(OTHER, MEMBER, 3, entry.index() - 1, 3, List.of(entry), 0, 9));
+                    new Message.AppendRequest(OTHER, MEMBER, 3, entry.index() - 1, 3, List.of(entry), 0, 9, false));
             assertThat(pair.client.send(5, packet)).isTrue();
             assertThat(next(pair.server.handler().events()))
                     .isEqualTo(new Event.Received(pair.server.connection(), 5, packet));
@@ -204,8 +206,8 @@ public abstract class TransportContract {
         Pair pair = connected();
         LogEntry batch = LogEntry.encode(0, 1, 1, 1, Proposal.data(new byte[(8 << 20) - 4_096]));
         LogEntry largest = LogEntry.encode(0, 2, 1, 1, Proposal.data(new byte[1 << 20]));
-        Packet packet =
-                new Packet.Raft(new Message.AppendRequest(OTHER, MEMBER, 1, 0, 0, List.of(batch, largest), 0, 0));
+        Packet packet = new Packet.Raft(
+                new Message.AppendRequest(OTHER, MEMBER, 1, 0, 0, List.of(batch, largest), 0, 0, false));
         assertThat(pair.client.send(0, packet)).isTrue();
         assertThat(next(pair.server.handler().events()))
                 .isEqualTo(new Event.Received(pair.server.connection(), 0, packet));
@@ -350,22 +352,29 @@ public abstract class TransportContract {
         RecordingAcceptor acceptor = new RecordingAcceptor(WELCOME);
         Transport.Listening listening = transport("server").listen(host("server") + ":0", acceptor);
         RecordingHandler recorder = new RecordingHandler();
-        transport("client").connect(addressOf(listening), new Hello(8, 9, CLUSTER, null, null, 0, 0, 0), recorder);
+        transport("client")
+                .connect(
+                        addressOf(listening),
+                        new Hello(8, 9, CLUSTER, null, null, 0, 0, 0, "", Descent.NONE),
+                        recorder);
         CloseReason reason = nextIsClosed(recorder);
         assertThat(reason.kind()).isEqualTo(CloseReason.Kind.REFUSED);
         assertThat(reason.refusal()).isEqualTo(Verdict.Code.LEVEL);
-        assertThat(reason.detail()).contains("levels 1 to " + Hello.LEVEL).contains("levels 8 to 9");
+        assertThat(reason.detail()).contains("levels 6 to " + Hello.LEVEL).contains("levels 8 to 9");
         assertThat(acceptor.hellos()).isEmpty();
     }
 
     @Test
     void theHighestCommonLevelIsUsed() throws IOException {
-        RecordingAcceptor acceptor =
-                new RecordingAcceptor(new Verdict.Welcome(99, CLUSTER, MEMBER, 1 << 20, 9, 10, 300));
+        RecordingAcceptor acceptor = new RecordingAcceptor(
+                new Verdict.Welcome(99, CLUSTER, MEMBER, 1 << 20, 9, 10, 300, Descent.NONE, 1 << 20, Optional.empty()));
         Transport.Listening listening = transport("server").listen(host("server") + ":0", acceptor);
         RecordingHandler recorder = new RecordingHandler();
         Connection client = transport("client")
-                .connect(addressOf(listening), new Hello(0, 9, CLUSTER, null, null, 0, 0, 0), recorder);
+                .connect(
+                        addressOf(listening),
+                        new Hello(0, 9, CLUSTER, null, null, 0, 0, 0, "", Descent.NONE),
+                        recorder);
         assertThat(next(recorder.events())).isEqualTo(new Event.Opened(client, WELCOME));
     }
 

@@ -10,7 +10,7 @@ import dev.pando.ClientSession;
 import dev.pando.Entry;
 import dev.pando.Member;
 import dev.pando.Replay;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.feature.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ public final class LogData {
 
     private void extend() {
         try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
-            while (member.committedProtocolLevel() < ProtocolLevel.AUTOMATIC) {
+            while (member.committedProtocolLevel() < FeatureLevel.PACKED_SEGMENTS) {
                 append(member, 1);
             }
             // The log writer learns of the commit with the next batch, and uses the new format from the one after it.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.fuzz.Allocation;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 /** Fuzzes the wire format: handshakes, frames and streams of frames. */
 @Tag("extended")
 final class WireFuzzTest {
-    private static final Hello OFFER = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
+    private static final Hello OFFER = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE);
 
     @FuzzTest
     void decodeFrame(byte[] content) throws Exception {

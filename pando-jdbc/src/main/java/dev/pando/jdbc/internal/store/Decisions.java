@@ -1,7 +1,5 @@
 package dev.pando.jdbc.internal.store;
 
-import dev.pando.CommandRejectedException;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.service.Attendance;
 import dev.pando.service.Command;
 import dev.pando.service.store.Attempt;
@@ -59,7 +57,6 @@ final class Decisions {
     }
 
     SharedStore.Evaluated decide(Attempt attempt, Command<?> request, long nowMs) {
-        requireLevel(attempt);
         if (request instanceof DriverService.Commit commit) {
             return commit(attempt, commit, nowMs);
         }
@@ -71,13 +68,6 @@ final class Decisions {
         }
         WriteLock released = lock.without(((DriverService.Unlock) request).owner(), nowMs);
         return changeLock(withoutAbsent(released, NO_SENDER, nowMs), null);
-    }
-
-    private static void requireLevel(Attempt attempt) {
-        if (attempt.protocolLevel() < FeatureLevel.CHECKED_EFFECTS) {
-            throw new CommandRejectedException(
-                    "The JDBC driver needs protocol level 6. Unset max-protocol-level on all members.");
-        }
     }
 
     private SharedStore.Evaluated changeLock(WriteLock next, @Nullable Object result) {
@@ -133,7 +123,6 @@ final class Decisions {
     }
 
     byte[] runHandler(Attempt attempt, EffectStore.Update<Connection> handler) throws Exception {
-        requireLevel(attempt);
         byte[] changes = writer.reserve().evaluate(attempt, handler);
         if (changes.length > 0) {
             head = head.afterHandler();

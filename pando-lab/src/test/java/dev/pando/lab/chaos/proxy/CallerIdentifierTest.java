@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Hello;
 import dev.pando.transport.codec.Handshake;
@@ -17,7 +18,16 @@ final class CallerIdentifierTest {
     /** Returns the handshake of a member, or of a client if {@code sender} is null. */
     static byte[] of(@Nullable MemberId sender) {
         return Handshake.encode(new Hello(
-                Hello.LEVEL, Hello.LEVEL, new ClusterId(7, 8), sender, new MemberId(3, 4), 1 << 20, 1_000, 42));
+                Hello.LEVEL,
+                Hello.LEVEL,
+                new ClusterId(7, 8),
+                sender,
+                new MemberId(3, 4),
+                1 << 20,
+                1_000,
+                42,
+                "",
+                Descent.NONE));
     }
 
     @Test

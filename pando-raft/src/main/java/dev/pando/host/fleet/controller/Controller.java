@@ -2,7 +2,6 @@ package dev.pando.host.fleet.controller;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.host.fleet.metadata.Command;
 import dev.pando.host.fleet.metadata.Ledger;
@@ -68,19 +67,11 @@ public final class Controller {
     }
 
     /**
-     * Starts the {@link Ledger} once every host is known to support it. The command raises the protocol level.
-     *
-     * <p>The ledger is the metadata's record of deletions and recoveries. While the fleet awaits a host, the upgrade
-     * waits too, because that host may not support it.
+     * Starts the {@link Ledger}, the metadata's record of deletions and recoveries, once the fleet awaits no host.
      */
     private CompletableFuture<?> upgrade() {
         Metadata state = mandate.state();
         if (state.ledger().isPresent() || !state.whyIncomplete().isEmpty()) {
-            return completedFuture(true);
-        }
-        boolean isSupported = mandate.group().member().status().members().stream()
-                .allMatch(member -> member.protocolLevel() >= FeatureLevel.FLEET_LEDGER);
-        if (!isSupported) {
             return completedFuture(true);
         }
         return mandate.submit(new Command.Upgrade())

@@ -6,16 +6,15 @@ import dev.pando.storage.host.HostFence;
 import java.util.Optional;
 
 /**
- * The part of a host's self-description ({@link HostInfo}) that hosts send from version 0.4. Callers mainly use it to
- * diagnose and repair a fleet after a disaster.
+ * The part of a host's self-description ({@link HostInfo}) that callers mainly use to diagnose and repair a fleet after
+ * a disaster.
  *
  * <p>The <em>ledger</em> is the metadata's record of deletions and recoveries.
  *
- * @param supportsLedger false if the host's protocol level is capped below 4
+ * @param supportsLedger always true; hosts and clients of release 0.7 read it
  * @param metadataIndex the index of the last command that the host has applied to its metadata; 0 if it has none
  * @param isController whether the host leads the fleet's metadata group
- * @param origin how the host's fleet was rebuilt, if it was. A host of version 0.4 disputes each relocation, so later
- *     versions send only {@link Origin#moved}
+ * @param origin how the host's fleet was rebuilt, if it was. Of the relocations, it has only {@link Origin#moved}
  * @param fence why the host keeps all its replicas stopped, if it does
  * @param formerAddress the host's address when it was last in contact with its fleet, if that differs; otherwise empty
  * @param isUnknown whether the fleet's metadata group has a quorum, but does not know this host's replica
@@ -36,19 +35,6 @@ public record HostDetails(
         int trashEntries,
         AccessStatus access,
         CallerScope scope) {
-    /** What is assumed of an older host. */
-    public static final HostDetails NONE = new HostDetails(
-            /* supportsLedger= */ false,
-            /* metadataIndex= */ 0,
-            /* isController= */ false,
-            Origin.NONE,
-            /* fence= */ Optional.empty(),
-            /* formerAddress= */ "",
-            /* isUnknown= */ false,
-            /* isEstablished= */ false,
-            /* trashEntries= */ 0,
-            AccessStatus.OFF,
-            CallerScope.ADMINISTERS_FLEET);
 
     public boolean hasMoved() {
         return !formerAddress.isEmpty();

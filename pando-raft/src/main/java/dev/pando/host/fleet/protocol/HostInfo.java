@@ -4,14 +4,11 @@ import dev.pando.AccessStatus;
 import dev.pando.access.CertificateState;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.host.fleet.metadata.HostConditions;
 import dev.pando.host.fleet.metadata.Lineage;
-import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.Origin;
 import dev.pando.host.fleet.metadata.Trailing;
 import dev.pando.storage.host.HostConflict;
 import dev.pando.storage.host.HostFence;
-import dev.pando.transport.HostPacket;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link Lineage} is a fleet's id with its history of merges and rebuilds.
  *
- * @param id null if the host is too old to support fleets
+ * @param id always present
  * @param lineage of the fleet that it has entered; the id is {@link ClusterId#UNKNOWN} if there is none
  * @param isEnrolled whether the fleet's metadata lists the host and its replicas
  * @param problem why it is not enrolled although it has a fleet, or was started to form or join one; otherwise empty
@@ -33,9 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param condition see {@link dev.pando.Fleet.HostState#condition}
  * @param replicas how many replicas of the application's groups it has
  * @param freeSlots how many more replicas it can take
- * @param extension empty if the host is older than version 0.4
- * @param secondExtension empty if the host is older than version 0.5
- * @param certificates empty if the host is older than version 0.5
+ * @param extension always present, like the two after it. The wire format encodes them as optional
  */
 public record HostInfo(
         String address,
@@ -60,37 +55,8 @@ public record HostInfo(
      */
     public static final String ENTERING = "The host is entering its fleet.";
 
-    /** A host that is too old for fleets reports no capacity, and counts as having plenty. */
-    private static final int ASSUMED_FREE_SLOTS = 1_000_000;
-
-    /** Describes a host that is too old for fleets, from its list of replicas. */
-    public static HostInfo of(HostPacket.ReplicaPage page) {
-        Stream<String> memberHosts = page.replicas().stream()
-                .flatMap(replica -> replica.roster().stream())
-                .map(entry -> entry.server().address());
-        List<String> neighbours = Stream.concat(memberHosts, page.connectedHosts().stream())
-                .distinct()
-                .toList();
-        return new HostInfo(
-                page.address(),
-                /* id= */ null,
-                /* electionTimeoutMs= */ 0,
-                Metadata.EMPTY.lineage(),
-                /* isEnrolled= */ false,
-                /* problem= */ "",
-                /* hasQuorum= */ false,
-                neighbours,
-                /* zone= */ "",
-                HostConditions.OK,
-                page.replicas().size(),
-                ASSUMED_FREE_SLOTS,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
     public HostDetails details() {
-        return extension.orElse(HostDetails.NONE);
+        return extension.orElseThrow();
     }
 
     public AccessStatus access() {
@@ -102,12 +68,7 @@ public record HostInfo(
     }
 
     public Provenance provenance() {
-        return secondExtension.orElse(Provenance.NONE);
-    }
-
-    /** Returns whether the host supports an operator's declarations, and the alarm about a conflict. */
-    public boolean knowsDeclarations() {
-        return secondExtension.isPresent();
+        return secondExtension.orElseThrow();
     }
 
     public Optional<HostConflict> conflict() {

@@ -16,7 +16,7 @@ import java.util.List;
  * @param problem why the group or this host's replica does not serve, if the host knows; otherwise empty
  */
 public record Ownership(Lineage fleet, long index, List<ClusterId> superseded, String problem) {
-    /** What is assumed of a standalone or older host. */
+    /** What is assumed of a standalone host. */
     public static final Ownership NONE = new Ownership(Metadata.EMPTY.lineage(), 0, List.of(), "");
 
     /** Returns whether this record is known to be later than another. Those of unrelated fleets have no order. */

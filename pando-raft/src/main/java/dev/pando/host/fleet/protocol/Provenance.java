@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a host's self-description ({@link HostInfo}) that hosts send from version 0.5. It tells what an operator
- * has declared about the other copies of the host's data, and whether one of them was found running.
+ * The part of a host's self-description ({@link HostInfo}) that tells what an operator has declared about the other
+ * copies of the host's data, and whether one of them was found running.
  *
  * @param givenUpAtMs see {@link dev.pando.storage.host.Declaration#givenUpAtMs}
  * @param givesUpFleet whether an operator has declared that a rebuild gives up the host's present fleet
@@ -23,13 +23,4 @@ public record Provenance(
         boolean isUndeclaredRebuild,
         List<Origin.Relocation> runningSurvivors,
         Optional<HostConflict> conflict,
-        String movedFrom) {
-    /** What is assumed of an older host. */
-    public static final Provenance NONE = new Provenance(
-            /* givenUpAtMs= */ 0,
-            /* givesUpFleet= */ false,
-            /* isUndeclaredRebuild= */ false,
-            List.of(),
-            Optional.empty(),
-            /* movedFrom= */ "");
-}
+        String movedFrom) {}

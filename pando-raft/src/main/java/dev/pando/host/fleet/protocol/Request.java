@@ -56,8 +56,8 @@ public sealed interface Request<T> {
     /**
      * A page of replicas. It is encoded as the page alone, followed by what older versions ignore.
      *
-     * @param notices by member, for the running replicas that have any. Empty from a host before version 0.5
-     * @param failures the labels of each member's ongoing failures. Empty if there are none, and before version 0.6
+     * @param notices by member, for the running replicas that have any.
+     * @param failures the labels of each member's ongoing failures. Empty if there are none
      */
     record Inspection(
             HostPacket.ReplicaPage page,
@@ -168,7 +168,7 @@ public sealed interface Request<T> {
      *
      * @param replica what the host knows of its own replica
      * @param clusters the name's clusters, if the metadata group has confirmed them
-     * @param ownership which clusters have lost the name; empty from an older host
+     * @param ownership which clusters have lost the name
      * @param conflict the host's alarm, if it has one. It needs {@code ownership} to be present
      */
     record Location(

@@ -192,14 +192,6 @@ public final class Census {
 
     /** @throws NotDoneException if the hosts cannot share a metadata group */
     public void requireCompatible() {
-        List<String> old = found().stream()
-                .filter(host -> host.id() == null)
-                .map(HostInfo::address)
-                .toList();
-        if (!old.isEmpty()) {
-            throw new NotDoneException("Changing groups needs Pando 0.3 or later on every host. Upgrade "
-                    + String.join(", ", old) + ". Nothing has changed.");
-        }
         if (found().stream().map(HostInfo::electionTimeoutMs).distinct().count() > 1) {
             String timeouts = found().stream()
                     .map(host -> host.address() + " has " + host.electionTimeoutMs() + " ms")
@@ -230,14 +222,14 @@ public final class Census {
         return !host.condition().equals(HostConditions.OK);
     }
 
-    /** Returns the hosts that a new fleet must wait for: those that may have groups, or that cap its protocol level. */
+    /** Returns the hosts that a new fleet must wait for: those that may have groups. */
     private static List<String> hostsToAwait(List<HostInfo> members) {
         Set<String> awaited = new LinkedHashSet<>();
         for (HostInfo host : members) {
             if (host.hasFleet()) {
                 awaited.add(host.address());
                 awaited.addAll(host.neighbours());
-            } else if (host.replicas() > 0 || !host.details().supportsLedger()) {
+            } else if (host.replicas() > 0) {
                 awaited.add(host.address());
             }
         }

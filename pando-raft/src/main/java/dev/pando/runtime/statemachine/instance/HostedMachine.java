@@ -735,7 +735,6 @@ public final class HostedMachine<C, R> {
         if (machine instanceof Queryable<?, ?> queryable) {
             return call(MachineCall.QUERY_TYPE, () -> QueryTarget.of(type, queryable));
         }
-        // The recipes of other releases recognize this wording: see NewerFeature.
         throw new NotDoneException("State " + type + " has no separate query type: "
                 + machine.getClass().getName() + " does not implement Queryable. Use Machine.read() instead.");
     }

@@ -86,9 +86,6 @@ public final class InitialFiles {
             machine.setOrigin(declaration.isPresent() ? Origin.EMPTY : Origin.UNDECLARED);
             return;
         }
-        if (resources.config().highestLevel() < FeatureLevel.CHECKPOINTS) {
-            throw rejection(machine);
-        }
         long randomId = resources.environment().random();
         machine.setOrigin(Origin.ofFiles(randomId));
         pending.add(machine);

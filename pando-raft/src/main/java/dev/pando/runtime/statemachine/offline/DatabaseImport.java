@@ -7,7 +7,6 @@ import dev.pando.RegisteredMachine;
 import dev.pando.backup.ImportFiles;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
@@ -85,15 +84,12 @@ public final class DatabaseImport {
         int limit = isLevelUnset ? ProtocolLevel.HIGHEST : options.maxProtocolLevel();
         int wanted = MachineKinds.wantedLevel(
                 options.machines().stream().map(spec -> spec.type().kind()));
-        this.level = Math.min(limit, Math.max(wanted, FeatureLevel.MACHINE_VERSIONS));
+        this.level = Math.min(limit, wanted);
         if (options.isWitness()) {
             throw new IllegalStateException("A witness() cannot import databases. Use the options of a full member.");
         }
         if (databases.isEmpty()) {
             throw new IllegalArgumentException("Give at least one database to import.");
-        }
-        if (level < FeatureLevel.CHECKPOINTS) {
-            throw new IllegalStateException("An import needs protocol level 3. Raise or unset maxProtocolLevel.");
         }
         databases.forEach((type, directory) -> sources.add(new Source(registered(type), directory)));
         sources.sort(Comparator.comparingInt(source -> source.spec().type().id()));
@@ -138,9 +134,6 @@ public final class DatabaseImport {
     }
 
     private CatalogEntry catalogEntry(MachineType<?, ?> type) {
-        if (level < FeatureLevel.MACHINE_VERSIONS) {
-            return new CatalogEntry(type.name(), type.kind(), /* isRetired= */ false);
-        }
         long seed = CommandRandom.seedOf(cluster);
         return new CatalogEntry(type.name(), type.kind(), /* isRetired= */ false, type.version(), seed);
     }

@@ -1,5 +1,11 @@
 package dev.pando.host.fleet.plan;
 
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.protocol.Provenance;
+import dev.pando.host.fleet.protocol.HostDetails;
+import dev.pando.host.fleet.protocol.CallerScope;
+import dev.pando.host.fleet.metadata.Origin;
+import dev.pando.AccessStatus;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,6 +78,12 @@ final class RebalancePlanTest {
         assertThat(plan.warnings()).anyMatch(warning -> warning.contains("Settle the alarm first"));
     }
 
+    private static HostInfo standaloneHost(String address) {
+        HostDetails details = new HostDetails(true, 0, false, Origin.NONE, Optional.empty(), "", false, false, 0, AccessStatus.OFF, CallerScope.ADMINISTERS_FLEET);
+        Provenance provenance = new Provenance(0, false, false, List.of(), Optional.empty(), "");
+        return new HostInfo(address, new MemberId(9, 9), /* electionTimeoutMs= */ 1, Metadata.EMPTY.lineage(), /* isEnrolled= */ false, /* problem= */ "", /* hasQuorum= */ false, List.of(), /* zone= */ "", /* condition= */ "ok", /* replicas= */ 1, /* freeSlots= */ 9, Optional.of(details), Optional.of(provenance), Optional.empty());
+    }
+
     private static Survey surveyWith(RosterEntry other) {
         return surveyWith(other, Map.of());
     }
@@ -96,7 +108,7 @@ final class RebalancePlanTest {
                 return completedFuture(request.responseType()
                         .cast(
                                 request instanceof Request.Describe
-                                        ? HostInfo.of(page)
+                                        ? standaloneHost(address)
                                         : new Request.Inspection(page, Optional.of(notices))));
             }
         };

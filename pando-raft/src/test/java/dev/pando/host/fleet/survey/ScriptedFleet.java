@@ -195,7 +195,7 @@ final class ScriptedFleet implements Hosts {
                 /* replicas= */ 1,
                 /* freeSlots= */ 9,
                 Optional.of(details),
-                Optional.of(Provenance.NONE),
+                Optional.of(new Provenance(0, false, false, List.of(), Optional.empty(), "")),
                 Optional.empty());
     }
 

@@ -65,8 +65,7 @@ final class MigrationRun implements Attempt {
     }
 
     MigrationEffect evaluate(int version, DeclaredMigration migration, int targetVersion) throws Exception {
-        MigrationCode code = migration.code();
-        byte[] statements = protocolLevel >= FeatureLevel.CHECKED_EFFECTS ? record(code) : recordAtLevel5(code);
+        byte[] statements = record(migration.code());
         return new MigrationEffect(MigrationHistory.Row.of(version, migration), targetVersion, dateMs, statements);
     }
 
@@ -94,24 +93,6 @@ final class MigrationRun implements Attempt {
         } catch (Exception e) {
             checkLimits(0);
             return Optional.empty();
-        }
-    }
-
-    /** As release 0.6 does, turns foreign keys on only for a script that asks for that, or would leave orphans. */
-    private byte[] recordAtLevel5(MigrationCode code) throws Exception {
-        if (!database.options.enforcesForeignKeys() || !(code instanceof Script script && script.allowsForeignKeys)) {
-            return recordWithoutKeys(code);
-        }
-        if (script.turnsForeignKeysOn) {
-            return recordWithKeys(code);
-        }
-        try {
-            return recordWithoutKeys(code);
-        } catch (SQLException e) {
-            if (violating.isEmpty()) {
-                throw e;
-            }
-            return recordWithKeys(code);
         }
     }
 

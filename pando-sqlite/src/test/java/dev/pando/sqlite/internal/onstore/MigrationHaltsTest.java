@@ -23,8 +23,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed or edited migration halts the service of a real member until the migration is corrected. */
 @Tag("slow")
@@ -74,13 +72,11 @@ final class MigrationHaltsTest {
         assertThat(NEXT.of(cluster.restart(edited, DEPLOYED)).read(new Rows())).isEqualTo("2 1");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void failedMigrationIsNeitherPostponedNorSkipped(int level) {
-        try (TestCluster cluster = TestCluster.start(1, FIRST.maxProtocolLevel(level))) {
+    @Test
+    void failedMigrationIsNeitherPostponedNorSkipped() {
+        try (TestCluster cluster = TestCluster.start(1, FIRST)) {
             SERVICE.of(cluster.member(0)).submit(INSERT);
-            Member member =
-                    cluster.restart(cluster.member(0), migratingTo("NULL").maxProtocolLevel(level));
+            Member member = cluster.restart(cluster.member(0), migratingTo("NULL"));
 
             MachineHaltedException halt = awaitHalt(NEXT, member);
 

@@ -9,7 +9,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.pando.MachineContext;
 import dev.pando.MachineHaltedException;
 import dev.pando.Member;
-import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
@@ -310,23 +309,5 @@ final class SqliteClusterTest {
                 .run();
 
         assertThat(results.get(0).operations()).isGreaterThan(100);
-    }
-
-    @Test
-    void editedSchemaRaisesAnAlarmAtLevelFourAlthoughTheResultsAreEqual() {
-        RaftOptions edited = handlers(SERVICE, Sqlite.schema(SCHEMA + "; CREATE TABLE u (a)"))
-                .register(OPTIONS);
-        try (TestCluster cluster =
-                TestCluster.start(2, handlers(SERVICE, FIRST).register(OPTIONS.maxProtocolLevel(4)))) {
-            CompletableFuture<String> diverged = new CompletableFuture<>();
-            cluster.addMember(edited).onEvent(event -> {
-                if (event.kind() == MemberEvent.Kind.DIVERGED) {
-                    diverged.complete(event.detail());
-                }
-            });
-            SERVICE.of(cluster.member(0)).submit(new Claim(1));
-
-            assertThat(diverged).succeedsWithin(RealClock.TIMEOUT).asString().contains("sql");
-        }
     }
 }

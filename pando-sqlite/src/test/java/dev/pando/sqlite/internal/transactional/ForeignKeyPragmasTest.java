@@ -186,27 +186,4 @@ final class ForeignKeyPragmasTest {
             assertThatThrownBy(db::migrate).hasMessageContaining("violates a foreign key of [d]");
         }
     }
-
-    @Test
-    void belowLevel6ARebuildNeverCascades() throws Exception {
-        Sqlite database = declared(true).migration(1, "PRAGMA foreign_keys = ON; " + REBUILD);
-        try (MigratingStore db = new MigratingStore(dir, database)) {
-            db.protocolLevel = 5;
-
-            assertThat(db.migrate().query("SELECT count(*) FROM c")).isEqualTo("2");
-        }
-    }
-
-    @Test
-    void belowLevel6OutcomesAreThoseOfRelease06() throws Exception {
-        try (MigratingStore db =
-                new MigratingStore(dir, declared(true).migration(1, "REPLACE INTO p VALUES (1, 'x')"))) {
-            db.protocolLevel = 5;
-            db.migrate().command("PRAGMA foreign_keys = OFF", "DELETE FROM p WHERE id = 3", "PRAGMA optimize");
-
-            assertThat(db.query("SELECT * FROM c")).isEqualTo("1");
-            assertThat(db.query("SELECT name FROM sqlite_schema WHERE name GLOB 'sqlite_stat*'"))
-                    .isEmpty();
-        }
-    }
 }
