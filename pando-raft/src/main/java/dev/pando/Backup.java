@@ -22,11 +22,6 @@ import java.util.Objects;
  */
 public record Backup(ClusterId cluster, long lastIndex, long lastTerm, long bytes, long snapshotIndex) {
 
-    /** Describes a backup without a snapshot. */
-    public Backup(ClusterId cluster, long lastIndex, long lastTerm, long bytes) {
-        this(cluster, lastIndex, lastTerm, bytes, 0);
-    }
-
     /**
      * Reads a whole backup file, and checks its checksums and the order of its entries.
      *

@@ -42,9 +42,7 @@ public interface ClientSession {
      *
      * @return a future that fails with {@link OutcomeUnknownException} if no leader responds in time; retrying is safe
      */
-    default CompletableFuture<Void> end() {
-        return CompletableFuture.completedFuture(null);
-    }
+    CompletableFuture<Void> end();
 
     /**
      * Appends payloads in order, with consecutive sequence numbers starting at {@code firstNumber}.
@@ -89,12 +87,8 @@ public interface ClientSession {
      *     {@link OutcomeUnknownException} if this member cannot tell, because it has compacted the entries, the numbers
      *     are too old, or the session no longer exists
      */
-    default CompletableFuture<Boolean> isReused(long firstNumber, List<byte[]> payloads) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement isReused().");
-    }
+    CompletableFuture<Boolean> isReused(long firstNumber, List<byte[]> payloads);
 
     /** Like {@link #isReused(long, List)}, for a command. The codec must always encode it to the same bytes. */
-    default <C> CompletableFuture<Boolean> isReused(long number, MachineType<C, ?> type, C command) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement isReused().");
-    }
+    <C> CompletableFuture<Boolean> isReused(long number, MachineType<C, ?> type, C command);
 }

@@ -28,21 +28,6 @@ public record GroupListing(
         troubles = List.copyOf(troubles);
     }
 
-    /** Creates a listing that is not filtered. */
-    public GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles) {
-        this(groups, hosts, fleet, troubles, false);
-    }
-
-    /** Creates a listing without troubles. */
-    public GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet) {
-        this(groups, hosts, fleet, List.of());
-    }
-
-    /** Creates a listing of standalone hosts. */
-    public GroupListing(List<Group> groups, List<HostLoad> hosts) {
-        this(groups, hosts, Optional.empty());
-    }
-
     /**
      * Checks that the listing can support a decision that affects all groups, such as stopping a host.
      *
@@ -78,18 +63,6 @@ public record GroupListing(
             replicas = List.copyOf(replicas);
         }
 
-        /** Creates a group that is no orphan. */
-        public Group(
-                String name,
-                Optional<ClusterId> cluster,
-                Optional<String> leader,
-                long term,
-                long commitIndex,
-                List<Replica> replicas,
-                String trouble) {
-            this(name, cluster, leader, term, commitIndex, replicas, trouble, false);
-        }
-
         /** Returns whether the group has a healthy leader, and a majority of its voters are running and healthy. */
         public boolean canServe() {
             List<Replica> voters = replicas.stream()
@@ -123,13 +96,7 @@ public record GroupListing(
             String state,
             String problem,
             long commitIndex,
-            String memberState) {
-        /** Creates a replica that is neither halted nor replaying. */
-        public Replica(
-                String host, Optional<MemberId> member, String role, String state, String problem, long commitIndex) {
-            this(host, member, role, state, problem, commitIndex, "");
-        }
-    }
+            String memberState) {}
 
     /**
      * One host.
@@ -139,10 +106,6 @@ public record GroupListing(
      * @param access its access policy; empty if it did not respond; since 0.4
      */
     public record HostLoad(String address, int replicas, int leaders, String problem, Optional<AccessStatus> access) {
-        /** Creates a host whose access policy is unknown. */
-        public HostLoad(String address, int replicas, int leaders, String problem) {
-            this(address, replicas, leaders, problem, Optional.empty());
-        }
 
         public boolean isReachable() {
             return problem.isEmpty();

@@ -149,9 +149,7 @@ public interface Groups {
      * @throws NotDoneException if the fleet has no such host
      * @since 0.3
      */
-    default void undrain(String host) {
-        throw unsupported("undrain");
-    }
+    void undrain(String host);
 
     /**
      * Makes the fleet forget a host that is permanently down. This moves no replica, so {@linkplain #drain drain} the host
@@ -161,9 +159,7 @@ public interface Groups {
      * @throws NotDoneException if the host responds
      * @since 0.3
      */
-    default boolean removeHost(String host) {
-        throw unsupported("removeHost");
-    }
+    boolean removeHost(String host);
 
     /**
      * Builds a new fleet from the hosts that respond, after the metadata group has permanently lost its majority. This
@@ -173,9 +169,7 @@ public interface Groups {
      * @throws NotDoneException if the metadata group has a quorum and has not split, or there is no fleet
      * @since 0.3
      */
-    default void rebuildFleet() {
-        throw unsupported("rebuildFleet");
-    }
+    void rebuildFleet();
 
     /**
      * Like {@link #rebuildFleet}, and declares that the old fleet is given up, as {@link #giveUpOldHosts} does. Never
@@ -184,9 +178,7 @@ public interface Groups {
      * @throws NotDoneException if the metadata group has a quorum and has not split, or there is no fleet
      * @since 0.5
      */
-    default void rebuildFleetAndGiveUpOld() {
-        throw unsupported("rebuildFleetAndGiveUpOld");
-    }
+    void rebuildFleetAndGiveUpOld();
 
     /**
      * Declares that this client's hosts continue, after they were moved, rebuilt into a new fleet, or recovered as
@@ -201,9 +193,7 @@ public interface Groups {
      * @throws NoLeaderException if a rebuilt fleet has no quorum; nothing has changed
      * @since 0.5
      */
-    default List<String> giveUpOldHosts() {
-        throw unsupported("giveUpOldHosts");
-    }
+    List<String> giveUpOldHosts();
 
     /**
      * Dismisses the alarm {@link Trouble.Kind#RECOVERY_CONFLICT} on the hosts that respond. The alarm returns if both
@@ -212,9 +202,7 @@ public interface Groups {
      * @return whether a host had the alarm
      * @since 0.5
      */
-    default boolean dismissAlarm() {
-        throw unsupported("dismissAlarm");
-    }
+    boolean dismissAlarm();
 
     /**
      * Gives a name to one of its clusters: an orphan, one of several in conflict, or one in a host's trash. The name's
@@ -225,9 +213,7 @@ public interface Groups {
      * @throws NotDoneException if another caller has changed the name's owner meanwhile; nothing has changed
      * @since 0.4
      */
-    default void adopt(String name, ClusterId cluster) {
-        throw unsupported("adopt");
-    }
+    void adopt(String name, ClusterId cluster);
 
     /**
      * Takes another host's fleet into the fleet of this client's hosts, for example after a fleet was rebuilt twice. No
@@ -239,9 +225,7 @@ public interface Groups {
      * @throws NotDoneException if the other hosts enforce an access policy, and one of this fleet does not
      * @since 0.4
      */
-    default void merge(String host) {
-        throw unsupported("merge");
-    }
+    void merge(String host);
 
     /**
      * Lets a fenced host run its replicas again. A host is fenced if its data directory or its fleet may be a copy. Call
@@ -250,18 +234,14 @@ public interface Groups {
      * @return whether the host was fenced
      * @since 0.4
      */
-    default boolean unfence(String host) {
-        throw unsupported("unfence");
-    }
+    boolean unfence(String host);
 
     /**
      * Returns the running and the recently ended operations, oldest first; none if the hosts are standalone.
      *
      * @since 0.3
      */
-    default List<Fleet.Operation> operations() {
-        throw unsupported("operations");
-    }
+    List<Fleet.Operation> operations();
 
     /**
      * Waits until an operation has ended, and returns it, also if it has failed.
@@ -269,9 +249,7 @@ public interface Groups {
      * @throws NotDoneException if the fleet has no such operation
      * @since 0.3
      */
-    default Fleet.Operation follow(long operation) {
-        throw unsupported("follow");
-    }
+    Fleet.Operation follow(long operation);
 
     /**
      * Ends an operation. Completed steps stay in effect, those in flight finish, and a drained host stays drained.
@@ -280,9 +258,7 @@ public interface Groups {
      * @throws NotDoneException if the fleet has no such operation, or it is a deletion, which takes effect at once
      * @since 0.3
      */
-    default boolean cancel(long operation) {
-        throw unsupported("cancel");
-    }
+    boolean cancel(long operation);
 
     /**
      * Returns a view of these groups that reports the progress of each operation that it starts or follows. The calling
@@ -291,11 +267,5 @@ public interface Groups {
      *
      * @since 0.3
      */
-    default Groups withProgress(Consumer<Fleet.Operation> listener) {
-        throw unsupported("withProgress");
-    }
-
-    private UnsupportedOperationException unsupported(String method) {
-        return new UnsupportedOperationException(getClass().getName() + " does not implement " + method + "().");
-    }
+    Groups withProgress(Consumer<Fleet.Operation> listener);
 }

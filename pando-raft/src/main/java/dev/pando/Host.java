@@ -131,18 +131,14 @@ public interface Host extends AutoCloseable {
      *
      * @since 0.6
      */
-    default Readiness readiness() {
-        return closed().isDone() ? new Readiness(Readiness.State.STOPPED, "The host has stopped.") : Readiness.READY;
-    }
+    Readiness readiness();
 
     /**
      * Returns the fleet as this host last saw it; empty if the host is standalone. This call sends no request.
      *
      * @since 0.3
      */
-    default Optional<Fleet> fleet() {
-        return Optional.empty();
-    }
+    Optional<Fleet> fleet();
 
     /**
      * Calls the consumer with each running member, and then with each one that starts, joins or resumes, for example

@@ -33,27 +33,6 @@ public record HostStatus(
         connectedHosts = List.copyOf(connectedHosts);
     }
 
-    /** Creates the status of a host that has no access policy, and nothing fenced, lost or in its trash. */
-    public HostStatus(
-            Replicas replicas,
-            Conditions conditions,
-            Worst worst,
-            Totals totals,
-            Storage storage,
-            Vitals.Network network,
-            List<String> connectedHosts) {
-        this(
-                replicas,
-                conditions,
-                worst,
-                totals,
-                storage,
-                network,
-                connectedHosts,
-                new RecoveryState(false, 0, 0, 0, 0, 0, 0, 0),
-                AccessStatus.OFF);
-    }
-
     /**
      * What may need an operator's decision. Lost groups and conflicts cover the whole fleet, as this host's
      * metadata records it. {@link GroupListing#troubles} gives the names and the remedies.
@@ -78,29 +57,7 @@ public record HostStatus(
             int conflicts,
             int trashedReplicas,
             long trashBytes,
-            boolean hasConflict) {
-        /** Creates the state of a host without an alarm. */
-        public RecoveryState(
-                boolean isFenced,
-                int fencedReplicas,
-                int pendingReplicas,
-                int orphanedReplicas,
-                int lostGroups,
-                int conflicts,
-                int trashedReplicas,
-                long trashBytes) {
-            this(
-                    isFenced,
-                    fencedReplicas,
-                    pendingReplicas,
-                    orphanedReplicas,
-                    lostGroups,
-                    conflicts,
-                    trashedReplicas,
-                    trashBytes,
-                    /* hasConflict= */ false);
-        }
-    }
+            boolean hasConflict) {}
 
     /**
      * The number of replicas in each {@link HostedGroup.State}.
@@ -137,48 +94,7 @@ public record HostStatus(
             int degraded,
             int withoutSpare,
             int partlyCompared,
-            int failing) {
-
-        /** Creates conditions without failing replicas. */
-        public Conditions(
-                int leading,
-                int quiescent,
-                int leaderless,
-                int unavailable,
-                int unready,
-                int halted,
-                int diverged,
-                int degraded,
-                int withoutSpare,
-                int partlyCompared) {
-            this(
-                    leading,
-                    quiescent,
-                    leaderless,
-                    unavailable,
-                    unready,
-                    halted,
-                    diverged,
-                    degraded,
-                    withoutSpare,
-                    partlyCompared,
-                    0);
-        }
-
-        /** Creates conditions without partly compared replicas. */
-        public Conditions(
-                int leading,
-                int quiescent,
-                int leaderless,
-                int unavailable,
-                int unready,
-                int halted,
-                int diverged,
-                int degraded,
-                int withoutSpare) {
-            this(leading, quiescent, leaderless, unavailable, unready, halted, diverged, degraded, withoutSpare, 0);
-        }
-    }
+            int failing) {}
 
     /**
      * The highest values among the running replicas; 0 if there are none. A percentile is that of the slowest group,

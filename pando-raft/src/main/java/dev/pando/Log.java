@@ -28,9 +28,7 @@ public interface Log {
      * Returns the first index that this member has not compacted, which is {@link #head} + 1 if it holds no entries.
      * Listen from it to read all that is retained.
      */
-    default long firstIndex() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement firstIndex().");
-    }
+    long firstIndex();
 
     /** Returns the highest index known to be committed. It never decreases while the member runs. */
     long committed();
@@ -97,9 +95,7 @@ public interface Log {
      * @throws ClosedException if the member is closed
      * @since 0.5
      */
-    default <S extends Projection.State> Projection<S> project(Supplier<? extends S> factory) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement project().");
-    }
+    <S extends Projection.State> Projection<S> project(Supplier<? extends S> factory);
 
     /**
      * Takes a snapshot and deletes the whole log segments that it covers from this member's log, and waits until both

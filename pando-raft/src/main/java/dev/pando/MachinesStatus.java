@@ -19,11 +19,6 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
         details = List.copyOf(details);
     }
 
-    /** Creates a status without details. */
-    public MachinesStatus(long appliedIndex, long haltedIndex, String trouble) {
-        this(appliedIndex, haltedIndex, trouble, List.of());
-    }
-
     /** Returns whether any state machine is halted at this index. */
     public boolean isHaltedAt(long index) {
         return index > 0

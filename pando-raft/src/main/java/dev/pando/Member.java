@@ -82,18 +82,14 @@ public interface Member extends AutoCloseable {
      * @param delay the replicated time from now: 1 ms to 365 days
      * @since 0.4
      */
-    default void postponeDeadline(long index, Duration delay) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadline().");
-    }
+    void postponeDeadline(long index, Duration delay);
 
     /**
      * Asynchronous form of {@link #postponeDeadline}.
      *
      * @since 0.4
      */
-    default CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadlineAsync().");
-    }
+    CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay);
 
     /**
      * Makes all members skip the command that halted a state machine, and waits until this member has applied the
@@ -123,18 +119,14 @@ public interface Member extends AutoCloseable {
      *
      * @since 0.4
      */
-    default void forceSkip(long index) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkip().");
-    }
+    void forceSkip(long index);
 
     /**
      * Asynchronous form of {@link #forceSkip}.
      *
      * @since 0.4
      */
-    default CompletableFuture<Void> forceSkipAsync(long index) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkipAsync().");
-    }
+    CompletableFuture<Void> forceSkipAsync(long index);
 
     /**
      * Replaces the state of all state machines on a member by the leader's, and waits until that is done. This ends a
@@ -149,18 +141,14 @@ public interface Member extends AutoCloseable {
      *     status stays set), or this member is closed. A copy that has begun continues, and retrying is safe
      * @since 0.5
      */
-    default void replaceState(MemberId member) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceState().");
-    }
+    void replaceState(MemberId member);
 
     /**
      * Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation.
      *
      * @since 0.5
      */
-    default CompletableFuture<Void> replaceStateAsync(MemberId member) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceStateAsync().");
-    }
+    CompletableFuture<Void> replaceStateAsync(MemberId member);
 
     /**
      * Declares that the states of the members in a {@linkplain Alarm.Kind#DISPUTED dispute} are right, and ends the
@@ -177,18 +165,14 @@ public interface Member extends AutoCloseable {
      *     (its interrupt status stays set), or this member is closed; retry the call
      * @since 0.5
      */
-    default void dismissAlarm() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarm().");
-    }
+    void dismissAlarm();
 
     /**
      * Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation.
      *
      * @since 0.5
      */
-    default CompletableFuture<Void> dismissAlarmAsync() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarmAsync().");
-    }
+    CompletableFuture<Void> dismissAlarmAsync();
 
     /**
      * Gives up the old cluster from which this cluster was {@linkplain Recovery recovered}, and any before that one.
@@ -201,18 +185,14 @@ public interface Member extends AutoCloseable {
      *     status stays set), or this member is closed; retry the call
      * @since 0.5
      */
-    default void giveUpOldCluster() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldCluster().");
-    }
+    void giveUpOldCluster();
 
     /**
      * Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation.
      *
      * @since 0.5
      */
-    default CompletableFuture<Void> giveUpOldClusterAsync() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldClusterAsync().");
-    }
+    CompletableFuture<Void> giveUpOldClusterAsync();
 
     /**
      * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
@@ -224,22 +204,16 @@ public interface Member extends AutoCloseable {
      * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
      *     (its interrupt status stays set), or this member is closed; retry the call
      */
-    default void retire(String machine) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement retire().");
-    }
+    void retire(String machine);
 
     /** Asynchronous form of {@link #retire}. Cancelling the future stops the wait, not the operation. */
-    default CompletableFuture<Void> retireAsync(String machine) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement retireAsync().");
-    }
+    CompletableFuture<Void> retireAsync(String machine);
 
     /**
      * Takes a snapshot of this member's state machines now, and deletes the log segments that it covers. The future
      * fails with {@link NotDoneException} if the log is raw, a state machine is halted or the disk is full.
      */
-    default CompletableFuture<Compaction> compactAsync() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement compactAsync().");
-    }
+    CompletableFuture<Compaction> compactAsync();
 
     /**
      * Permanently deletes the segments of this member's raw log that have no entry after an index. The future fails with
@@ -248,9 +222,7 @@ public interface Member extends AutoCloseable {
      *
      * @throws IllegalArgumentException if the index is below 1
      */
-    default CompletableFuture<Compaction> compactAsync(long upTo) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement compactAsync().");
-    }
+    CompletableFuture<Compaction> compactAsync(long upTo);
 
     /**
      * Returns the status of this member and what it knows of the others. This call is cheap and sends no request. A
@@ -262,17 +234,11 @@ public interface Member extends AutoCloseable {
      * Returns the highest protocol level that this member knows to be committed. Unlike {@link Status#protocolLevel},
      * which falls again if an older leader truncates an uncommitted level change, it proves that no older member can
      * take part any more. This call is cheap and sends no request.
-     *
-     * <p>The default implementation cannot tell, and returns the lowest level, 1.
      */
-    default int committedProtocolLevel() {
-        return 1;
-    }
+    int committedProtocolLevel();
 
     /** Returns the {@linkplain StateMachine#usage size and quota} of each state machine that reports them, by name. */
-    default Map<String, Usage> usage() {
-        return Map.of();
-    }
+    Map<String, Usage> usage();
 
     /**
      * Returns the {@linkplain FileStateMachine#storeMetrics metrics of each store} that reports them, by the name of its
@@ -280,40 +246,21 @@ public interface Member extends AutoCloseable {
      *
      * @since 0.4
      */
-    default Map<String, StoreMetrics> storeMetrics() {
-        return Map.of();
-    }
+    Map<String, StoreMetrics> storeMetrics();
 
     /** Returns the name of this member's group if it runs on a {@link Host}; otherwise empty. */
-    default Optional<String> group() {
-        return Optional.empty();
-    }
+    Optional<String> group();
 
-    /** Returns the options with which this member was started. The default implementation cannot tell: it is empty. */
-    default Optional<RaftOptions> options() {
-        return Optional.empty();
-    }
+    /** Returns the options with which this member was started. */
+    Optional<RaftOptions> options();
 
     /**
      * Returns whether this member can serve commands and reads now, or else why not. It is ready when it reaches a
      * leader that has a quorum, its disk accepts writes, its state machines are restored and not halted, and it has
      * caught up. It then stays caught up until it trails the cluster by five election timeouts, and at least 5 s. This
      * call is cheap and sends no request.
-     *
-     * <p>The default implementation considers only what {@link #status} and {@link #closed} show.
      */
-    default Readiness readiness() {
-        if (closed().isDone()) {
-            return new Readiness(Readiness.State.STOPPED, "The member has stopped.");
-        }
-        Status status = status();
-        return status.machines()
-                .filter(machines -> machines.haltedIndex() != 0)
-                .map(machines -> new Readiness(Readiness.State.HALTED, machines.trouble()))
-                .orElseGet(() -> status.canCommit()
-                        ? Readiness.READY
-                        : new Readiness(Readiness.State.NO_QUORUM, status.obstacle()));
-    }
+    Readiness readiness();
 
     /**
      * Waits until this member is {@linkplain #readiness ready}.
@@ -324,9 +271,7 @@ public interface Member extends AutoCloseable {
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      * @since 0.5
      */
-    default void awaitReady(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement awaitReady().");
-    }
+    void awaitReady(Duration timeout);
 
     /**
      * Adds or replaces an {@linkplain RaftOptions#attribute attribute} of this member, until the member stops. Use it for
@@ -335,9 +280,7 @@ public interface Member extends AutoCloseable {
      * @throws IllegalArgumentException if the attribute exceeds a limit; nothing has changed
      * @since 0.5
      */
-    default void setAttribute(String name, String value) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement setAttribute().");
-    }
+    void setAttribute(String name, String value);
 
     /**
      * Requests the leader's {@linkplain RaftOptions#attribute attributes}, and waits for a leader if there is none.
@@ -350,9 +293,7 @@ public interface Member extends AutoCloseable {
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      * @since 0.5
      */
-    default Map<String, String> leaderAttributes() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement leaderAttributes().");
-    }
+    Map<String, String> leaderAttributes();
 
     /**
      * Requests the cluster's status from the leader, the only member that knows every member's progress. Falls back to
@@ -383,9 +324,7 @@ public interface Member extends AutoCloseable {
      *
      * @since 0.4
      */
-    default Subscription onLeadership(Consumer<Optional<Leadership>> consumer) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement onLeadership().");
-    }
+    Subscription onLeadership(Consumer<Optional<Leadership>> consumer);
 
     /**
      * Runs a task on a thread of its own whenever this member leads and its state machines have applied all entries of
@@ -414,9 +353,7 @@ public interface Member extends AutoCloseable {
      *     The task may close either itself, and then continues with its interrupt status set
      * @since 0.5
      */
-    default Subscription whileLeader(String name, LeaderTask task) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement whileLeader().");
-    }
+    Subscription whileLeader(String name, LeaderTask task);
 
     /** Calls the consumer with the current roster, and then on each change. See {@link #onTerm}. */
     Subscription onRoster(Consumer<Roster> consumer);

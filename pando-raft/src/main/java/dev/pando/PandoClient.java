@@ -2,7 +2,6 @@ package dev.pando;
 
 import dev.pando.backup.NewFile;
 import dev.pando.client.hosts.ClientConnector;
-import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.argument.GroupNames;
@@ -192,17 +191,13 @@ public interface PandoClient extends AutoCloseable {
     Appended append(byte[] payload);
 
     /** Like {@link #append(byte[])}, with the given timeout. */
-    default Appended append(byte[] payload, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement append() with a timeout.");
-    }
+    Appended append(byte[] payload, Duration timeout);
 
     /**
      * Returns the maximum payload size in bytes: the {@link RaftOptions#maxEntryBytes} of the member that this client
-     * is, or was last, connected to. The default implementation returns the highest possible setting, 64 MiB.
+     * is, or was last, connected to.
      */
-    default int maxEntryBytes() {
-        return LogEntry.MAX_PAYLOAD_BYTES;
-    }
+    int maxEntryBytes();
 
     /**
      * Returns a handle to one of the cluster's state machines, accessed through the member that this client is
@@ -255,9 +250,7 @@ public interface PandoClient extends AutoCloseable {
      * @throws NoLeaderException if no member responds within 30 s
      * @throws ClosedException if the client is closed
      */
-    default Replay listenFromSnapshot() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement listenFromSnapshot().");
-    }
+    Replay listenFromSnapshot();
 
     /**
      * Streams a member's snapshot and the log after it, in bounded memory, while the cluster keeps running. The backup
@@ -301,9 +294,7 @@ public interface PandoClient extends AutoCloseable {
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      * @since 0.5
      */
-    default Map<String, String> leaderAttributes() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement leaderAttributes().");
-    }
+    Map<String, String> leaderAttributes();
 
     /**
      * Asks the member that this client last used, or else first connected to, to leave its cluster, and waits until it
@@ -415,18 +406,14 @@ public interface PandoClient extends AutoCloseable {
      *
      * @since 0.4
      */
-    default void postponeDeadline(long index, Duration delay) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadline().");
-    }
+    void postponeDeadline(long index, Duration delay);
 
     /**
      * Asynchronous form of {@link #postponeDeadline}.
      *
      * @since 0.4
      */
-    default CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement postponeDeadlineAsync().");
-    }
+    CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay);
 
     /**
      * Makes all members skip the command that halted a state machine, like {@link Member#skip} on the member that this
@@ -438,14 +425,10 @@ public interface PandoClient extends AutoCloseable {
      * @throws OutcomeUnknownException if the request was sent but is not confirmed within 30 s, the thread is
      *     interrupted (its interrupt status stays set), or the client is closed; retry the call
      */
-    default void skip(long index) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement skip().");
-    }
+    void skip(long index);
 
     /** Asynchronous form of {@link #skip}. Cancelling the future stops the wait, not the operation. */
-    default CompletableFuture<Void> skipAsync(long index) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement skipAsync().");
-    }
+    CompletableFuture<Void> skipAsync(long index);
 
     /**
      * Like {@link #skip}, but also if a member is unresponsive, or has restarted and cannot tell whether it has applied
@@ -454,72 +437,56 @@ public interface PandoClient extends AutoCloseable {
      *
      * @since 0.4
      */
-    default void forceSkip(long index) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkip().");
-    }
+    void forceSkip(long index);
 
     /**
      * Asynchronous form of {@link #forceSkip}.
      *
      * @since 0.4
      */
-    default CompletableFuture<Void> forceSkipAsync(long index) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement forceSkipAsync().");
-    }
+    CompletableFuture<Void> forceSkipAsync(long index);
 
     /**
      * Like {@link Member#replaceState}, with a timeout of 30 s.
      *
      * @since 0.5
      */
-    default void replaceState(MemberId member) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceState().");
-    }
+    void replaceState(MemberId member);
 
     /**
      * Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation.
      *
      * @since 0.5
      */
-    default CompletableFuture<Void> replaceStateAsync(MemberId member) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement replaceStateAsync().");
-    }
+    CompletableFuture<Void> replaceStateAsync(MemberId member);
 
     /**
      * Like {@link Member#dismissAlarm}, with the conditions of {@link #replaceState}.
      *
      * @since 0.5
      */
-    default void dismissAlarm() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarm().");
-    }
+    void dismissAlarm();
 
     /**
      * Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation.
      *
      * @since 0.5
      */
-    default CompletableFuture<Void> dismissAlarmAsync() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement dismissAlarmAsync().");
-    }
+    CompletableFuture<Void> dismissAlarmAsync();
 
     /**
      * Like {@link Member#giveUpOldCluster}.
      *
      * @since 0.5
      */
-    default void giveUpOldCluster() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldCluster().");
-    }
+    void giveUpOldCluster();
 
     /**
      * Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation.
      *
      * @since 0.5
      */
-    default CompletableFuture<Void> giveUpOldClusterAsync() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldClusterAsync().");
-    }
+    CompletableFuture<Void> giveUpOldClusterAsync();
 
     /**
      * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
@@ -531,14 +498,10 @@ public interface PandoClient extends AutoCloseable {
      * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
      *     (its interrupt status stays set), or this client is closed; retry the call
      */
-    default void retire(String machine) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement retire().");
-    }
+    void retire(String machine);
 
     /** Asynchronous form of {@link #retire}. Cancelling the future stops the wait, not the operation. */
-    default CompletableFuture<Void> retireAsync(String machine) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement retireAsync().");
-    }
+    CompletableFuture<Void> retireAsync(String machine);
 
     /**
      * Makes one member run {@link Member#compactAsync()}, and waits for the result. Each member compacts its own log.
@@ -549,14 +512,10 @@ public interface PandoClient extends AutoCloseable {
      * @throws OutcomeUnknownException if the request was sent but is not confirmed within 10 minutes, the connection is
      *     lost, the thread is interrupted (its interrupt status stays set), or this client is closed; retry the call
      */
-    default Compaction compact(Peer member) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement compact().");
-    }
+    Compaction compact(Peer member);
 
     /** Like {@link #compact(Peer)}, for a raw log: runs {@link Member#compactAsync(long)}. */
-    default Compaction compact(Peer member, long upTo) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement compact().");
-    }
+    Compaction compact(Peer member, long upTo);
 
     /**
      * Closes the client. Appends and commands that were not sent yet fail with {@link NotDoneException}. This method

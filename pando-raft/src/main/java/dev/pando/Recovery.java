@@ -45,18 +45,14 @@ public interface Recovery extends AutoCloseable {
      *
      * @since 0.4
      */
-    default boolean isWitness() {
-        return false;
-    }
+    boolean isWitness();
 
     /**
      * Returns the members that the recovery gives up: all others in this member's latest configuration.
      *
      * @since 0.4
      */
-    default List<Peer> givenUp() {
-        return List.of();
-    }
+    List<Peer> givenUp();
 
     /**
      * Returns the cluster to which this member's cluster has given way after an earlier recovery, if any. That cluster
@@ -64,9 +60,7 @@ public interface Recovery extends AutoCloseable {
      *
      * @since 0.4
      */
-    default Optional<ClusterId> displacedBy() {
-        return Optional.empty();
-    }
+    Optional<ClusterId> displacedBy();
 
     /**
      * Returns the names of the state machines whose results on this member have diverged from those of the other
@@ -74,9 +68,7 @@ public interface Recovery extends AutoCloseable {
      *
      * @since 0.4
      */
-    default List<String> divergedMachines() {
-        return List.of();
-    }
+    List<String> divergedMachines();
 
     /**
      * Allows {@link #run} to make the state of the {@link #divergedMachines} that of the new cluster. That state may
@@ -84,7 +76,7 @@ public interface Recovery extends AutoCloseable {
      *
      * @since 0.4
      */
-    default void acceptDivergedState() {}
+    void acceptDivergedState();
 
     /**
      * Declares that the old cluster is given up. Once the new cluster has started, each old member that meets it stops
@@ -94,9 +86,7 @@ public interface Recovery extends AutoCloseable {
      * @throws IllegalStateException if {@link #makeClone} has been called
      * @since 0.5
      */
-    default void giveUpOldCluster() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement giveUpOldCluster().");
-    }
+    void giveUpOldCluster();
 
     /**
      * Declares that the data is a copy, from which {@link #run} makes an unrelated cluster, as for a rehearsal. The
@@ -105,9 +95,7 @@ public interface Recovery extends AutoCloseable {
      * @throws IllegalStateException if {@link #giveUpOldCluster} has been called
      * @since 0.5
      */
-    default void makeClone() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement makeClone().");
-    }
+    void makeClone();
 
     /**
      * Makes {@link #run} keep no copy of the data, for a disk that has no space for one. The recovery loses no data,
@@ -115,9 +103,7 @@ public interface Recovery extends AutoCloseable {
      *
      * @since 0.5
      */
-    default void skipCopy() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement skipCopy().");
-    }
+    void skipCopy();
 
     /**
      * Makes {@link #run} skip at least this many indexes, also in a raw log or a clone. The options that this recovery
@@ -128,9 +114,7 @@ public interface Recovery extends AutoCloseable {
      * @throws IllegalArgumentException if the number is out of range
      * @since 0.6
      */
-    default void advanceIndexBy(long indexes) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement advanceIndexBy().");
-    }
+    void advanceIndexBy(long indexes);
 
     /**
      * Copies the data to a sibling directory, then makes this member the only member of a cluster with a new id. If the

@@ -24,11 +24,6 @@ public record Roster(long index, List<Peer> voters, List<Peer> learners, List<Pe
         replicas = List.copyOf(replicas);
     }
 
-    /** Creates a roster without read replicas. */
-    public Roster(long index, List<Peer> voters, List<Peer> learners) {
-        this(index, voters, learners, List.of());
-    }
-
     /**
      * Returns the {@linkplain RaftOptions#witness witnesses}. Each is also in the list for its role, normally
      * {@link #voters}.

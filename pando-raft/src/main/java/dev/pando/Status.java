@@ -3,8 +3,6 @@ package dev.pando;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineKinds;
-import dev.pando.internal.format.MemberState;
-import dev.pando.internal.format.Roles;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -75,178 +73,6 @@ public record Status(
         peerAccess = Map.copyOf(peerAccess);
         alarms = List.copyOf(alarms);
         failures = List.copyOf(failures);
-    }
-
-    /** Creates a status without ongoing failures. */
-    public Status(
-            ClusterId cluster,
-            MemberId self,
-            long term,
-            Optional<MemberId> leader,
-            long commitIndex,
-            long appliedIndex,
-            long lastIndex,
-            boolean canCommit,
-            long rosterIndex,
-            int protocolLevel,
-            List<MemberStatus> members,
-            Optional<MachinesStatus> machines,
-            String obstacle,
-            Vitals vitals,
-            List<MemberEvent> events,
-            int spareVoters,
-            AccessStatus access,
-            Map<MemberId, AccessStatus> peerAccess,
-            List<Alarm> alarms) {
-        this(
-                cluster,
-                self,
-                term,
-                leader,
-                commitIndex,
-                appliedIndex,
-                lastIndex,
-                canCommit,
-                rosterIndex,
-                protocolLevel,
-                members,
-                machines,
-                obstacle,
-                vitals,
-                events,
-                spareVoters,
-                access,
-                peerAccess,
-                alarms,
-                List.of());
-    }
-
-    /** Creates the status of a cluster without an alarm. */
-    public Status(
-            ClusterId cluster,
-            MemberId self,
-            long term,
-            Optional<MemberId> leader,
-            long commitIndex,
-            long appliedIndex,
-            long lastIndex,
-            boolean canCommit,
-            long rosterIndex,
-            int protocolLevel,
-            List<MemberStatus> members,
-            Optional<MachinesStatus> machines,
-            String obstacle,
-            Vitals vitals,
-            List<MemberEvent> events,
-            int spareVoters,
-            AccessStatus access,
-            Map<MemberId, AccessStatus> peerAccess) {
-        this(
-                cluster,
-                self,
-                term,
-                leader,
-                commitIndex,
-                appliedIndex,
-                lastIndex,
-                canCommit,
-                rosterIndex,
-                protocolLevel,
-                members,
-                machines,
-                obstacle,
-                vitals,
-                events,
-                spareVoters,
-                access,
-                peerAccess,
-                List.of());
-    }
-
-    /** Creates the status of a cluster without an access policy. */
-    public Status(
-            ClusterId cluster,
-            MemberId self,
-            long term,
-            Optional<MemberId> leader,
-            long commitIndex,
-            long appliedIndex,
-            long lastIndex,
-            boolean canCommit,
-            long rosterIndex,
-            int protocolLevel,
-            List<MemberStatus> members,
-            Optional<MachinesStatus> machines,
-            String obstacle,
-            Vitals vitals,
-            List<MemberEvent> events,
-            int spareVoters) {
-        this(
-                cluster,
-                self,
-                term,
-                leader,
-                commitIndex,
-                appliedIndex,
-                lastIndex,
-                canCommit,
-                rosterIndex,
-                protocolLevel,
-                members,
-                machines,
-                obstacle,
-                vitals,
-                events,
-                spareVoters,
-                AccessStatus.OFF,
-                Map.of());
-    }
-
-    /** Creates a status whose {@link #spareVoters} are estimated from the members' roles and states. */
-    public Status(
-            ClusterId cluster,
-            MemberId self,
-            long term,
-            Optional<MemberId> leader,
-            long commitIndex,
-            long appliedIndex,
-            long lastIndex,
-            boolean canCommit,
-            long rosterIndex,
-            int protocolLevel,
-            List<MemberStatus> members,
-            Optional<MachinesStatus> machines,
-            String obstacle,
-            Vitals vitals,
-            List<MemberEvent> events) {
-        this(
-                cluster,
-                self,
-                term,
-                leader,
-                commitIndex,
-                appliedIndex,
-                lastIndex,
-                canCommit,
-                rosterIndex,
-                protocolLevel,
-                members,
-                machines,
-                obstacle,
-                vitals,
-                events,
-                canCommit ? estimateSpareVoters(members) : 0);
-    }
-
-    private static int estimateSpareVoters(List<MemberStatus> members) {
-        List<String> states = members.stream()
-                .filter(member -> Roles.isVoter(member.role()))
-                .map(MemberStatus::state)
-                .toList();
-        long acknowledging = states.stream()
-                .filter(state -> MemberState.OK.matches(state) || MemberState.CATCHING_UP.matches(state))
-                .count();
-        return (int) Math.max(0, acknowledging - (states.size() / 2 + 1));
     }
 
     /** Returns the {@link #failures} of the reporting member itself. */
@@ -360,20 +186,6 @@ public record Status(
             long roundTripMicros,
             int protocolLevel,
             boolean isWitness) {
-
-        /** Creates the status of a full member. */
-        public MemberStatus(
-                MemberId id,
-                String address,
-                String role,
-                String state,
-                long matchIndex,
-                long lag,
-                long lastContactMs,
-                long roundTripMicros,
-                int protocolLevel) {
-            this(id, address, role, state, matchIndex, lag, lastContactMs, roundTripMicros, protocolLevel, false);
-        }
 
         /**
          * Returns the percentage of the leader's log that the member has, 0 to 100, or -1 if unknown. This shows a

@@ -29,31 +29,6 @@ public record Vitals(
         long divergedMachines,
         long partlyComparedMachines) {
 
-    /** Creates metrics in which the number of partly compared state machines is unknown. */
-    public Vitals(
-            long uptimeMs,
-            Storage storage,
-            Appends appends,
-            Writes writes,
-            Elections elections,
-            Network network,
-            Waiting waiting,
-            long divergedMachines) {
-        this(uptimeMs, storage, appends, writes, elections, network, waiting, divergedMachines, -1);
-    }
-
-    /** Creates metrics in which the number of diverged state machines is unknown. */
-    public Vitals(
-            long uptimeMs,
-            Storage storage,
-            Appends appends,
-            Writes writes,
-            Elections elections,
-            Network network,
-            Waiting waiting) {
-        this(uptimeMs, storage, appends, writes, elections, network, waiting, -1);
-    }
-
     /**
      * Metrics of a member's log and snapshots.
      *

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,8 @@ final class MembersTest {
     @Test
     void onlyTheLeaderAndTheOtherVotersAreVoters() {
         List<Status.MemberStatus> members = IntStream.range(0, ROLES.size())
-                .mapToObj(i ->
-                        new Status.MemberStatus(peer(i).id(), peer(i).address(), ROLES.get(i), "ok", 5, 0, 0, 0, 1))
+                .mapToObj(i -> new Status.MemberStatus(
+                        peer(i).id(), peer(i).address(), ROLES.get(i), "ok", 5, 0, 0, 0, 1, /* isWitness= */ false))
                 .toList();
         Status status = new Status(
                 ClusterId.UNKNOWN,
@@ -37,6 +38,11 @@ final class MembersTest {
                 Optional.empty(),
                 "",
                 SampleVitals.of(0),
+                List.of(),
+                /* spareVoters= */ 0,
+                AccessStatus.OFF,
+                Map.of(),
+                List.of(),
                 List.of());
         Roster roster = new Roster(3, List.of(peer(0), peer(1)), List.of(peer(2)), List.of(peer(3)));
         assertThat(Members.of(status)).isEqualTo(new Members(roster, status));

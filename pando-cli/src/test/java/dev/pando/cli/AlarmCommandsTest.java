@@ -173,6 +173,7 @@ final class AlarmCommandsTest {
                 status.spareVoters(),
                 status.access(),
                 status.peerAccess(),
-                alarms);
+                alarms,
+                List.of());
     }
 }

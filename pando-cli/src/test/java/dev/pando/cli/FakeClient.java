@@ -3,6 +3,7 @@ package dev.pando.cli;
 import dev.pando.Appended;
 import dev.pando.Backup;
 import dev.pando.ClosedException;
+import dev.pando.Compaction;
 import dev.pando.Entry;
 import dev.pando.EntryTooLargeException;
 import dev.pando.InterruptedOperationException;
@@ -12,6 +13,8 @@ import dev.pando.MachineType;
 import dev.pando.Members;
 import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
+import dev.pando.Peer;
+import dev.pando.Replay;
 import dev.pando.Status;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.Proposal;
@@ -22,6 +25,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +81,7 @@ final class FakeClient implements PandoClient {
         if (cluster.backupFailure != null) {
             throw cluster.backupFailure;
         }
-        return new Backup(cluster.status().cluster(), cluster.log().size(), 1, 8);
+        return new Backup(cluster.status().cluster(), cluster.log().size(), 1, 8, /* snapshotIndex= */ 0);
     }
 
     @Override
@@ -147,6 +151,91 @@ final class FakeClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Appended append(byte[] payload, Duration timeout) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Replay listenFromSnapshot() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Map<String, String> leaderAttributes() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void postponeDeadline(long index, Duration delay) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void skip(long index) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> skipAsync(long index) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void forceSkip(long index) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> forceSkipAsync(long index) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> replaceStateAsync(MemberId member) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> dismissAlarmAsync() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void giveUpOldCluster() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> giveUpOldClusterAsync() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void retire(String machine) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> retireAsync(String machine) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Compaction compact(Peer member) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Compaction compact(Peer member, long upTo) {
         throw new UnsupportedOperationException();
     }
 

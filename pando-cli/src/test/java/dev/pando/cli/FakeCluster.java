@@ -2,11 +2,13 @@ package dev.pando.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.AccessStatus;
 import dev.pando.Entry;
 import dev.pando.MachinesStatus;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
+import dev.pando.Peer;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.Status;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -92,7 +95,7 @@ public final class FakeCluster implements PandoFacade {
     /** The highest protocol level that the leader knows. */
     int highestLevel = 1;
 
-    Function<RaftOptions, Member> opener = options -> new FakeMember();
+    Function<RaftOptions, Member> opener = options -> FakeMember.running();
     final List<String> calls = new ArrayList<>();
 
     public FakeCluster() {
@@ -163,11 +166,30 @@ public final class FakeCluster implements PandoFacade {
         MemberId leader = transferred.isEmpty() ? MEMBER : transferred.get(transferred.size() - 1);
         List<Status.MemberStatus> members = new ArrayList<>();
         members.add(new Status.MemberStatus(
-                MEMBER, "127.0.0.1:10240", role(MEMBER, leader), "ok", log.size(), 0, 0, 0, highestLevel));
+                MEMBER,
+                "127.0.0.1:10240",
+                role(MEMBER, leader),
+                "ok",
+                log.size(),
+                0,
+                0,
+                0,
+                highestLevel,
+                /* isWitness= */ false));
         members.add(new Status.MemberStatus(
-                OTHER, "127.0.0.1:10241", role(OTHER, leader), otherState, otherMatchIndex, -1, -1, -1, -1));
+                OTHER,
+                "127.0.0.1:10241",
+                role(OTHER, leader),
+                otherState,
+                otherMatchIndex,
+                -1,
+                -1,
+                -1,
+                -1,
+                /* isWitness= */ false));
         if (third != null) {
-            members.add(new Status.MemberStatus(third, "host:10242", thirdRole, "catching-up", 1, 1, 2, 700, 1));
+            members.add(new Status.MemberStatus(
+                    third, "host:10242", thirdRole, "catching-up", 1, 1, 2, 700, 1, /* isWitness= */ false));
         }
         return statusEditor.apply(new Status(
                 CLUSTER,
@@ -185,7 +207,18 @@ public final class FakeCluster implements PandoFacade {
                 "",
                 vitals(),
                 List.of(new MemberEvent(
-                        1, 4_000, MemberEvent.Kind.LEADER, TERM, Optional.of(leader), "Leads in term " + TERM + "."))));
+                        1, 4_000, MemberEvent.Kind.LEADER, TERM, Optional.of(leader), "Leads in term " + TERM + ".")),
+                spareVoters(),
+                AccessStatus.OFF,
+                Map.of(),
+                List.of(),
+                List.of()));
+    }
+
+    /** Only three voters that all acknowledge can lose one. */
+    private int spareVoters() {
+        boolean hasThirdVoter = third != null && thirdRole.equals("voter");
+        return hasThirdVoter && otherState.equals("ok") ? 1 : 0;
     }
 
     private Vitals vitals() {
@@ -198,7 +231,8 @@ public final class FakeCluster implements PandoFacade {
                 new Vitals.Elections(1, 1),
                 new Vitals.Network(2, 12_000_000, -1),
                 new Vitals.Waiting(0, 0, 0),
-                0);
+                0,
+                /* partlyComparedMachines= */ -1);
     }
 
     private static String role(MemberId member, MemberId leader) {
@@ -313,6 +347,34 @@ public final class FakeCluster implements PandoFacade {
             @Override
             public void close() {
                 calls.add("close");
+            }
+
+            @Override
+            public List<Peer> givenUp() {
+                return List.of();
+            }
+
+            @Override
+            public Optional<ClusterId> displacedBy() {
+                return Optional.empty();
+            }
+
+            @Override
+            public List<String> divergedMachines() {
+                return List.of();
+            }
+
+            @Override
+            public void acceptDivergedState() {}
+
+            @Override
+            public void skipCopy() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public void advanceIndexBy(long indexes) {
+                throw new UnsupportedOperationException();
             }
         };
     }

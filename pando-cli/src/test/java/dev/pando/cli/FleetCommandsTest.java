@@ -424,7 +424,8 @@ final class FleetCommandsTest {
                 /* lostGroups= */ 0,
                 /* conflicts= */ 0,
                 /* trashedReplicas= */ 0,
-                /* trashBytes= */ 0);
+                /* trashBytes= */ 0,
+                /* hasConflict= */ false);
         assertThat(a.status().recovery()).isEqualTo(oneOrphan);
 
         // A recovery leaves the orphan alone, and a deletion by its id removes it.

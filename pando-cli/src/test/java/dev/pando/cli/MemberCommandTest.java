@@ -111,7 +111,7 @@ final class MemberCommandTest {
 
     private Member openedWith(RaftOptions options) {
         given.add(options);
-        return new FakeMember();
+        return FakeMember.running();
     }
 
     @Test
@@ -246,7 +246,7 @@ final class MemberCommandTest {
     @Test
     void memberThatLeftReportsThatItCannotBeResumed() {
         cluster.opener = options -> {
-            FakeMember member = new FakeMember();
+            Member member = FakeMember.running();
             member.leave();
             return member;
         };
@@ -302,8 +302,8 @@ final class MemberCommandTest {
 
     private int runStoppedBy(RuntimeException cause) {
         cluster.opener = options -> {
-            FakeMember member = new FakeMember();
-            member.closed.completeExceptionally(cause);
+            Member member = FakeMember.running();
+            member.closed().completeExceptionally(cause);
             return member;
         };
         return cli.run("start", "--listen", ":1", "--data", "/d");

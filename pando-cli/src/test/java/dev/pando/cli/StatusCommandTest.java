@@ -79,14 +79,14 @@ final class StatusCommandTest {
 
     @Test
     void appliedIndexOfStateMachinesIsShown() {
-        cluster.machines = new MachinesStatus(5, 0, "");
+        cluster.machines = new MachinesStatus(5, 0, "", List.of());
         assertThat(cli.run("status", "--via", "h:1")).isZero();
         assertThat(cli.out()).contains("\nmachines    of 1a2b3c4d: applied up to 5\n");
     }
 
     @Test
     void jsonIncludesTheIndexAndCauseOfAHalt() {
-        cluster.machines = new MachinesStatus(5, 6, "It is too much.");
+        cluster.machines = new MachinesStatus(5, 6, "It is too much.", List.of());
         assertThat(cli.run("status", "--via", "h:1", "--json")).isZero();
         assertThat(cli.out())
                 .contains("\"machines\":{\"member\":\"1a2b3c4d000000000000000000000001\",\"appliedIndex\":5,"

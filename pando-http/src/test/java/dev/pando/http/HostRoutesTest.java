@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.AccessStatus;
 import dev.pando.GroupListing;
 import dev.pando.Host;
 import dev.pando.Member;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -340,7 +342,11 @@ class HostRoutesTest {
                 status.obstacle(),
                 later,
                 status.events(),
-                status.spareVoters());
+                status.spareVoters(),
+                AccessStatus.OFF,
+                Map.of(),
+                List.of(),
+                List.of());
     }
 
     @Test

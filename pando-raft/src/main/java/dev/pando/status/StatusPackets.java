@@ -6,7 +6,9 @@ import dev.pando.Status;
 import dev.pando.Vitals;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.MemberState;
 import dev.pando.internal.format.Remedy;
+import dev.pando.internal.format.Roles;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -164,42 +166,26 @@ public final class StatusPackets {
     /** Returns the spare voters that a packet states, or an estimate if its sender is too old to state them. */
     public static int spareVoters(PeerReport report) {
         if (!report.has(PeerReport.SPARE_VOTERS)) {
-            return estimated(report).spareVoters();
+            return report.status().canCommit() ? estimateSpareVoters(members(report)) : 0;
         }
         long stated = report.get(PeerReport.SPARE_VOTERS);
         return (int) Math.max(0, Math.min(stated, report.status().members().size()));
     }
 
-    public static Status status(Packet.StatusReply reply) {
-        PeerReport report = PeerReport.of(reply);
-        Status s = estimated(report);
-        return new Status(
-                s.cluster(),
-                s.self(),
-                s.term(),
-                s.leader(),
-                s.commitIndex(),
-                s.appliedIndex(),
-                s.lastIndex(),
-                s.canCommit(),
-                s.rosterIndex(),
-                s.protocolLevel(),
-                s.members(),
-                s.machines(),
-                s.obstacle(),
-                s.vitals(),
-                s.events(),
-                spareVoters(report),
-                AccessReports.ofSender(reply),
-                AccessReports.ofPeers(reply),
-                Alarms.of(report.get(PeerReport.CONFLICTS), report.get(PeerReport.DISPUTES), s.machines()),
-                FailureReports.of(reply));
+    private static int estimateSpareVoters(List<Status.MemberStatus> members) {
+        List<String> states = members.stream()
+                .filter(member -> Roles.isVoter(member.role()))
+                .map(Status.MemberStatus::state)
+                .toList();
+        long acknowledging = states.stream()
+                .filter(state -> MemberState.OK.matches(state) || MemberState.CATCHING_UP.matches(state))
+                .count();
+        return (int) Math.max(0, acknowledging - (states.size() / 2 + 1));
     }
 
-    /** Converts a packet, estimating the spare voters from its members. */
-    private static Status estimated(PeerReport report) {
-        Packet.StatusReply reply = report.status();
-        Set<MemberId> witnesses = report.witnesses();
+    public static Status status(Packet.StatusReply reply) {
+        PeerReport report = PeerReport.of(reply);
+        Optional<MachinesStatus> machines = machines(reply.machines(), report.get(PeerReport.REMEDIES));
         return new Status(
                 reply.cluster(),
                 reply.self(),
@@ -211,14 +197,25 @@ public final class StatusPackets {
                 reply.canCommit(),
                 reply.configurationIndex(),
                 reply.level(),
-                reply.members().stream()
-                        .map(member -> member(member, reply.lastIndex(), witnesses.contains(member.id())))
-                        .sorted(Comparator.comparing(Status.MemberStatus::id))
-                        .toList(),
-                machines(reply.machines(), report.get(PeerReport.REMEDIES)),
+                members(report),
+                machines,
                 reply.obstacle(),
                 StatusMetrics.vitalsIn(reply.vitals()),
-                events(reply.vitals().events()));
+                events(reply.vitals().events()),
+                spareVoters(report),
+                AccessReports.ofSender(reply),
+                AccessReports.ofPeers(reply),
+                Alarms.of(report.get(PeerReport.CONFLICTS), report.get(PeerReport.DISPUTES), machines),
+                FailureReports.of(reply));
+    }
+
+    private static List<Status.MemberStatus> members(PeerReport report) {
+        Packet.StatusReply reply = report.status();
+        Set<MemberId> witnesses = report.witnesses();
+        return reply.members().stream()
+                .map(member -> member(member, reply.lastIndex(), witnesses.contains(member.id())))
+                .sorted(Comparator.comparing(Status.MemberStatus::id))
+                .toList();
     }
 
     private static Status.MemberStatus member(Packet.MemberStatus member, long lastIndex, boolean isWitness) {

@@ -149,8 +149,10 @@ class RemoteClientTest {
             assertThat(status.lastIndex()).isEqualTo(2);
             assertThat(status.members())
                     .containsExactly(
-                            new Status.MemberStatus(a.id(), a.address(), "leader", "ok", 1, 1, 5, 100, 1),
-                            new Status.MemberStatus(b.id(), b.address(), "voter", "ok", 1, 1, 5, 100, 1));
+                            new Status.MemberStatus(
+                                    a.id(), a.address(), "leader", "ok", 1, 1, 5, 100, 1, /* isWitness= */ false),
+                            new Status.MemberStatus(
+                                    b.id(), b.address(), "voter", "ok", 1, 1, 5, 100, 1, /* isWitness= */ false));
         }
     }
 

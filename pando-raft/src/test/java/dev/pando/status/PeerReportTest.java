@@ -3,6 +3,7 @@ package dev.pando.status;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.AccessStatus;
 import dev.pando.MachinesStatus;
 import dev.pando.SampleVitals;
 import dev.pando.Status;
@@ -269,6 +270,10 @@ final class PeerReportTest {
                 "",
                 SampleVitals.of(100),
                 List.of(),
-                1);
+                1,
+                AccessStatus.OFF,
+                Map.of(),
+                List.of(),
+                List.of());
     }
 }

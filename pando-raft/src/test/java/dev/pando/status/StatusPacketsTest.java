@@ -2,6 +2,7 @@ package dev.pando.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.AccessStatus;
 import dev.pando.MachinesStatus;
 import dev.pando.MemberEvent;
 import dev.pando.SampleVitals;
@@ -31,15 +32,19 @@ final class StatusPacketsTest {
             5,
             2,
             List.of(
-                    new Status.MemberStatus(A, "a:1", "voter", "ok", 10, 2, 30, 400, 3),
-                    new Status.MemberStatus(B, "b:2", "leader", "unknown", -1, -1, -1, -1, -1)),
-            Optional.of(new MachinesStatus(9, 10, "halted")),
+                    new Status.MemberStatus(A, "a:1", "voter", "ok", 10, 2, 30, 400, 3, /* isWitness= */ false),
+                    new Status.MemberStatus(B, "b:2", "leader", "unknown", -1, -1, -1, -1, -1, /* isWitness= */ false)),
+            Optional.of(new MachinesStatus(9, 10, "halted", List.of())),
             "No peer replies.",
             SampleVitals.of(100),
             List.of(
                     new MemberEvent(1, 50, MemberEvent.Kind.LEADER, 7, Optional.of(B), "B leads."),
                     new MemberEvent(2, 60, MemberEvent.Kind.FAILURE, 7, Optional.empty(), "No room.")),
-            1);
+            1,
+            AccessStatus.OFF,
+            Map.of(),
+            List.of(),
+            List.of());
 
     @Test
     void statusRoundTripsThroughAPacket() {

@@ -27,19 +27,13 @@ public interface Agenda {
      * @param id 1 to 256 printable characters
      * @throws IllegalArgumentException if the id is invalid, or the command is not declared
      */
-    default void schedule(String id, Instant time, Command<?> command) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    void schedule(String id, Instant time, Command<?> command);
 
     /** Removes a scheduled command, and returns whether there was one. */
-    default boolean cancel(String id) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    boolean cancel(String id);
 
     /** Returns the first scheduled commands whose ids start with a text, in the order of their ids. Queries may call it. */
-    default List<Scheduled> scheduled(String idPrefix, int limit) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    List<Scheduled> scheduled(String idPrefix, int limit);
 
     /**
      * Adds a message, which the leader delivers after the commit.
@@ -48,7 +42,5 @@ public interface Agenda {
      * @throws IllegalArgumentException if the handlers lack {@link Handlers#onOutbox} for this outbox, or JSON cannot
      *     hold the message exactly
      */
-    default <M> void send(Outbox<M> outbox, M message) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    <M> void send(Outbox<M> outbox, M message);
 }

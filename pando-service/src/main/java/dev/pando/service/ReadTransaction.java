@@ -25,16 +25,12 @@ public interface ReadTransaction {
      *
      * @since 0.7
      */
-    default <K, V> Scan<K, V> scan(Index<K, V> index) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    <K, V> Scan<K, V> scan(Index<K, V> index);
 
     /**
      * See {@link Agenda#scheduled}.
      *
      * @since 0.7
      */
-    default List<Agenda.Scheduled> scheduled(String idPrefix, int limit) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    List<Agenda.Scheduled> scheduled(String idPrefix, int limit);
 }

@@ -78,18 +78,14 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
      *
      * @since 0.7
      */
-    default Scan<K, V> readable() {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    Scan<K, V> readable();
 
     /**
      * Keeps the rows that {@link #readable} passes over, for {@link #count} or {@link Transaction#removeAll}.
      *
      * @since 0.7
      */
-    default Scan<K, V> unreadable() {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    Scan<K, V> unreadable();
 
     /**
      * Returns some values, and a token for those that follow. The token names a position, so rows that change between
@@ -108,9 +104,7 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
      *
      * @since 0.7
      */
-    default <T> Page<T> page(Optional<String> token, int size, BiFunction<? super K, ? super V, T> item) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    <T> Page<T> page(Optional<String> token, int size, BiFunction<? super K, ? super V, T> item);
 
     /** Returns a stream that reads each row when it is needed. */
     Stream<Map.Entry<K, V>> stream();

@@ -1,6 +1,5 @@
 package dev.pando.service;
 
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.UnaryOperator;
 
@@ -12,11 +11,6 @@ import java.util.function.UnaryOperator;
  * @since 0.6
  */
 public interface Transaction extends ReadTransaction, Agenda {
-    @Override
-    default List<Scheduled> scheduled(String idPrefix, int limit) {
-        return ReadTransaction.super.scheduled(idPrefix, limit);
-    }
-
     /**
      * Stores a copy of a value. If the key's row has fields that only another release knows, the row keeps them.
      *
@@ -46,7 +40,5 @@ public interface Transaction extends ReadTransaction, Agenda {
      *
      * @since 0.7
      */
-    default long removeAll(Scan<?, ?> scan) {
-        throw new UnsupportedOperationException("Only Pando implements this interface.");
-    }
+    long removeAll(Scan<?, ?> scan);
 }

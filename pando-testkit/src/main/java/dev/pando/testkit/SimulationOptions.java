@@ -53,7 +53,19 @@ public record SimulationOptions(
 
     /** The defaults of {@code pando sim}, chosen so that runs satisfy {@link SimulationResult#counts}. */
     public static final SimulationOptions DEFAULT = new SimulationOptions(
-            1, 5, Duration.ofSeconds(30), 170, EnumSet.allOf(FaultKind.class), Set.of(), LogUse.ANY, PlanLimits.NONE);
+            1,
+            5,
+            Duration.ofSeconds(30),
+            170,
+            EnumSet.allOf(FaultKind.class),
+            Set.of(),
+            LogUse.ANY,
+            PlanLimits.NONE,
+            /* groups= */ 0,
+            /* standalone= */ false,
+            /* operator= */ false,
+            /* faultyApps= */ false,
+            /* witnesses= */ 0);
 
     public SimulationOptions {
         if (minMembers < 1 || maxMembers > 9 || minMembers > maxMembers) {
@@ -89,61 +101,6 @@ public record SimulationOptions(
         }
         faults = copyOf(faults);
         often = copyOf(often);
-    }
-
-    /** Creates options without a simulated operator or witnesses. */
-    public SimulationOptions(
-            int minMembers,
-            int maxMembers,
-            Duration faultTime,
-            int maxOperationsPerSecond,
-            Set<FaultKind> faults,
-            Set<FaultKind> often,
-            LogUse logUse,
-            PlanLimits plan,
-            int groups,
-            boolean standalone) {
-        this(
-                minMembers,
-                maxMembers,
-                faultTime,
-                maxOperationsPerSecond,
-                faults,
-                often,
-                logUse,
-                plan,
-                groups,
-                standalone,
-                false,
-                false,
-                0);
-    }
-
-    /** Creates options whose hosts, if there are groups, form a fleet. */
-    public SimulationOptions(
-            int minMembers,
-            int maxMembers,
-            Duration faultTime,
-            int maxOperationsPerSecond,
-            Set<FaultKind> faults,
-            Set<FaultKind> often,
-            LogUse logUse,
-            PlanLimits plan,
-            int groups) {
-        this(minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, false);
-    }
-
-    /** Creates options for a single cluster. */
-    public SimulationOptions(
-            int minMembers,
-            int maxMembers,
-            Duration faultTime,
-            int maxOperationsPerSecond,
-            Set<FaultKind> faults,
-            Set<FaultKind> often,
-            LogUse logUse,
-            PlanLimits plan) {
-        this(minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, 0);
     }
 
     private static Set<FaultKind> copyOf(Set<FaultKind> kinds) {

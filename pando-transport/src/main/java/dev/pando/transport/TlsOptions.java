@@ -86,28 +86,6 @@ public record TlsOptions(
         }
     }
 
-    /** Creates options for three PEM files. */
-    public TlsOptions(
-            Path certificate,
-            Path key,
-            Path authorities,
-            @Nullable String expectedName,
-            String memberMark,
-            Duration checkInterval) {
-        this(
-                Objects.requireNonNull(certificate, "certificate"),
-                Objects.requireNonNull(key, "key"),
-                Objects.requireNonNull(authorities, "authorities"),
-                expectedName,
-                memberMark,
-                checkInterval,
-                null,
-                null,
-                null,
-                List.of(),
-                List.of());
-    }
-
     private static long count(@Nullable Object pem, @Nullable Object store, @Nullable Object context) {
         return Stream.of(pem, store, context).filter(Objects::nonNull).count();
     }
@@ -128,7 +106,18 @@ public record TlsOptions(
      * connected to and contain {@link #MEMBER}.
      */
     public static TlsOptions of(Path certificate, Path key, Path authorities) {
-        return new TlsOptions(certificate, key, authorities, null, MEMBER, CHECK_INTERVAL);
+        return new TlsOptions(
+                Objects.requireNonNull(certificate, "certificate"),
+                Objects.requireNonNull(key, "key"),
+                Objects.requireNonNull(authorities, "authorities"),
+                null,
+                MEMBER,
+                CHECK_INTERVAL,
+                null,
+                null,
+                null,
+                List.of(),
+                List.of());
     }
 
     /**

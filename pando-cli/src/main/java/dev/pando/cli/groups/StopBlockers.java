@@ -121,10 +121,12 @@ final class StopBlockers {
                         "voter",
                         isAbsent ? host.condition() : ListedState.RUNNING.label(),
                         problem,
-                        0));
+                        0,
+                        /* memberState= */ ""));
             }
         }
-        return new Group("the metadata group", Optional.empty(), fleet.controller(), 0, 0, voters, "");
+        return new Group(
+                "the metadata group", Optional.empty(), fleet.controller(), 0, 0, voters, "", /* isOrphan= */ false);
     }
 
     private record Affected(String firstGroup, int more) {

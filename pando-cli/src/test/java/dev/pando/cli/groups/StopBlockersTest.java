@@ -33,11 +33,18 @@ final class StopBlockersTest {
                 .toList();
         long commitIndex = parsed.stream().mapToLong(Replica::commitIndex).max().orElseThrow();
         return new Group(
-                name, Optional.of(new ClusterId(1, name.hashCode())), Optional.empty(), 1, commitIndex, parsed, "");
+                name,
+                Optional.of(new ClusterId(1, name.hashCode())),
+                Optional.empty(),
+                1,
+                commitIndex,
+                parsed,
+                "",
+                /* isOrphan= */ false);
     }
 
     private static GroupListing listing(Group... groups) {
-        return new GroupListing(List.of(groups), List.of());
+        return new GroupListing(List.of(groups), List.of(), Optional.empty(), List.of(), /* isFiltered= */ false);
     }
 
     @ParameterizedTest
@@ -81,7 +88,8 @@ final class StopBlockersTest {
                 .map(word -> new Fleet.HostState(word[0], "", false, !word[0].equals("spare"), word[1]))
                 .toList();
         Fleet fleet = new Fleet(Optional.empty(), Optional.empty(), "", hosts, List.of());
-        GroupListing listing = new GroupListing(List.of(), List.of(), Optional.of(fleet));
+        GroupListing listing =
+                new GroupListing(List.of(), List.of(), Optional.of(fleet), List.of(), /* isFiltered= */ false);
 
         assertThat(StopBlockers.find("a", listing, listing).description()).isEqualTo(expected);
     }
@@ -121,10 +129,17 @@ final class StopBlockersTest {
     @Test
     void aFullDiskIsNamed() {
         List<Replica> replicas = List.of(
-                new Replica("a", Optional.empty(), "leader", "running", "", 9),
+                new Replica("a", Optional.empty(), "leader", "running", "", 9, /* memberState= */ ""),
                 new Replica(
-                        "b", Optional.empty(), "voter", "running", "This member's disk is full. Free some space.", 9));
-        GroupListing listing = listing(new Group("g", Optional.empty(), Optional.of("a"), 1, 9, replicas, ""));
+                        "b",
+                        Optional.empty(),
+                        "voter",
+                        "running",
+                        "This member's disk is full. Free some space.",
+                        9,
+                        /* memberState= */ ""));
+        GroupListing listing =
+                listing(new Group("g", Optional.empty(), Optional.of("a"), 1, 9, replicas, "", /* isOrphan= */ false));
 
         assertThat(StopBlockers.find("a", listing, listing))
                 .isEqualTo(new StopBlockers.Found("b (disk full in g)", true, List.of()));
@@ -150,7 +165,8 @@ final class StopBlockersTest {
         List<Trouble> troubles = Stream.ofNullable(alarm)
                 .map(kind -> new Trouble(kind, "g", group.cluster(), "", "Results differ.", List.of()))
                 .toList();
-        GroupListing listing = new GroupListing(List.of(group), List.of(), Optional.empty(), troubles);
+        GroupListing listing =
+                new GroupListing(List.of(group), List.of(), Optional.empty(), troubles, /* isFiltered= */ false);
 
         assertThat(StopBlockers.find("a", listing, listing).description()).isEqualTo(expected);
     }

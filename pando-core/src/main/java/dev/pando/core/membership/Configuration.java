@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     the voters of C_old that become replicas
  * @param level the protocol level, which determines the entries and messages allowed from here on. Every member
  *     supports it. It is at least {@link ProtocolLevel#LOWEST} and never decreases
- * @param machines the catalog of state machines. From {@link ProtocolLevel#MACHINE_CATALOG} on, an empty catalog means
+ * @param machines the catalog of state machines. From {@link FeatureLevel#MACHINE_CATALOG} on, an empty catalog means
  *     that the log is raw; below that level the catalog is always empty
  * @hidden Internal.
  * @since 0.1

@@ -2,7 +2,6 @@ package dev.pando.core.message;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import java.util.List;
 
 /**
@@ -51,7 +50,7 @@ public sealed interface Message {
      * @param commitIndex the leader's commit index, which a follower may adopt up to the index this request verifies
      * @param round the leader's read index round (§6.4), echoed in the response
      * @param leaseFree whether the leader takes no read lease (§6.4.1) from the response. Always false below
-     *     {@link ProtocolLevel#LEASE_FREE_REQUESTS}
+     *     {@code FeatureLevel.LEASE_FREE_REQUESTS}
      * @hidden
      */
     record AppendRequest(

@@ -18,7 +18,6 @@ import dev.pando.http.HttpServer;
 import dev.pando.testsupport.RealClock;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
@@ -170,7 +169,6 @@ class HealthTest {
         }
     }
 
-    /** The wrapper also represents an implementation of {@link Member} that predates {@link Member#readiness}. */
     @Test
     void probesSendNoRequestToTheLeader() {
         AtomicInteger requests = new AtomicInteger();
@@ -203,16 +201,14 @@ class HealthTest {
                         method.getName().equals("readiness") ? readiness : method.invoke(member, arguments));
     }
 
-    /** Returns a wrapper that counts the requests for the leader's status, and overrides no default method. */
+    /** Returns a wrapper that counts the requests for the leader's status. */
     private static Member counting(Member member, AtomicInteger requests) {
         return (Member) Proxy.newProxyInstance(
                 Member.class.getClassLoader(), new Class<?>[] {Member.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("clusterStatus")) {
                         requests.incrementAndGet();
                     }
-                    return method.isDefault()
-                            ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                            : method.invoke(member, arguments);
+                    return method.invoke(member, arguments);
                 });
     }
 }

@@ -29,8 +29,12 @@ final class FleetJsonTest {
         "enrolling, unreachable, unreachable"
     })
     void aHostIsListedOnceWithTheTroubleThatEitherSourceReports(String local, String listed, String expected) {
-        GroupListing listing =
-                new GroupListing(List.of(), List.of(new GroupListing.HostLoad("a:1", 0, 0, "")), fleet(listed));
+        GroupListing listing = new GroupListing(
+                List.of(),
+                List.of(new GroupListing.HostLoad("a:1", 0, 0, "", Optional.empty())),
+                fleet(listed),
+                List.of(),
+                /* isFiltered= */ false);
 
         assertThat(json(fleet(local), listing).findValuesAsText("condition")).containsExactly(expected);
     }
@@ -43,8 +47,10 @@ final class FleetJsonTest {
             groups.add(leaderlessGroup("g" + i, /* isOrphan= */ false));
         }
 
-        JsonNode listing =
-                json(Optional.empty(), new GroupListing(groups, List.of())).path("listing");
+        JsonNode listing = json(
+                        Optional.empty(),
+                        new GroupListing(groups, List.of(), Optional.empty(), List.of(), /* isFiltered= */ false))
+                .path("listing");
 
         assertThat(listing.path("unavailable").asInt()).isEqualTo(MANY - 1);
         assertThat(listing.findValuesAsText("name")).hasSize(MAX_NAMED_GROUPS).startsWith("g1");
@@ -55,7 +61,9 @@ final class FleetJsonTest {
         List<Trouble> troubles = new ArrayList<>(Collections.nCopies(MANY, trouble(Trouble.Kind.GROUP_DOWN)));
         troubles.add(trouble(Trouble.Kind.TRASH));
 
-        JsonNode fleet = json(Optional.empty(), new GroupListing(List.of(), List.of(), Optional.empty(), troubles));
+        JsonNode fleet = json(
+                Optional.empty(),
+                new GroupListing(List.of(), List.of(), Optional.empty(), troubles, /* isFiltered= */ false));
 
         assertThat(fleet.at("/listing/troubleCounts")).hasToString("{\"group-down\":" + MANY + ",\"trash\":1}");
         assertThat(fleet.findValuesAsText("kind"))

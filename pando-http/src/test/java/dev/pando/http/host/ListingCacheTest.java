@@ -85,7 +85,9 @@ final class ListingCacheTest {
     }
 
     private static GroupListing listing(int groups) {
-        GroupListing.Group group = new GroupListing.Group("g", Optional.empty(), Optional.empty(), 0, 0, List.of(), "");
-        return new GroupListing(Collections.nCopies(groups, group), List.of());
+        GroupListing.Group group = new GroupListing.Group(
+                "g", Optional.empty(), Optional.empty(), 0, 0, List.of(), "", /* isOrphan= */ false);
+        return new GroupListing(
+                Collections.nCopies(groups, group), List.of(), Optional.empty(), List.of(), /* isFiltered= */ false);
     }
 }

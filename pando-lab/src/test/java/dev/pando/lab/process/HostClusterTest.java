@@ -18,7 +18,10 @@ final class HostClusterTest {
     void aShardIsHealthyOnlyIfItExistsWithThreeReplicasAndNoTrouble() {
         GroupListing listing = new GroupListing(
                 List.of(group("a", 3, ""), group("b", 3, "It has no leader."), group("c", 2, ""), group("d", 4, "")),
-                List.of());
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                /* isFiltered= */ false);
 
         assertThat(HostCluster.troubles(List.of("a", "b", "c", "d", "e"), listing))
                 .containsExactly(
@@ -64,7 +67,8 @@ final class HostClusterTest {
     }
 
     private static GroupListing.Group group(String name, int replicas, String trouble) {
-        GroupListing.Replica voter = new GroupListing.Replica("host:1", Optional.empty(), "voter", "running", "", 1);
+        GroupListing.Replica voter =
+                new GroupListing.Replica("host:1", Optional.empty(), "voter", "running", "", 1, /* memberState= */ "");
         return new GroupListing.Group(
                 name,
                 Optional.empty(),
@@ -72,6 +76,7 @@ final class HostClusterTest {
                 /* term= */ 1,
                 /* commitIndex= */ 1,
                 Collections.nCopies(replicas, voter),
-                trouble);
+                trouble,
+                /* isOrphan= */ false);
     }
 }

@@ -213,7 +213,7 @@ public final class LocalHost implements Host, AccessControlled {
 
     @Override
     public Readiness readiness() {
-        return closed.isDone() ? Host.super.readiness() : runtime.readiness();
+        return closed.isDone() ? new Readiness(Readiness.State.STOPPED, "The host has stopped.") : runtime.readiness();
     }
 
     @Override

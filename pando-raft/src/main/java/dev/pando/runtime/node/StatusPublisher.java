@@ -57,7 +57,7 @@ public final class StatusPublisher {
 
     private volatile Map<String, String> attributes;
     private volatile Term term = new Term(0, Optional.empty());
-    private volatile Roster roster = new Roster(0, List.of(), List.of());
+    private volatile Roster roster = new Roster(0, List.of(), List.of(), List.of());
     private volatile LoopState loopState;
     private volatile long lastIndex;
     private volatile long commitIndex;

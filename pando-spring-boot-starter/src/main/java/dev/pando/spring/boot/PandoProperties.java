@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -93,181 +92,6 @@ public record PandoProperties(
         @DefaultValue("false") boolean allowNoPolicy,
         @DefaultValue Map<String, String> attributes) {
 
-    /** The constructor that Spring binds the properties with. */
-    @ConstructorBinding
-    public PandoProperties {}
-
-    /** Creates properties without {@code allowNoPolicy} and attributes. */
-    public PandoProperties(
-            boolean enabled,
-            String listen,
-            @Nullable String advertise,
-            @Nullable Path dataDir,
-            List<String> join,
-            boolean found,
-            @Nullable Tls tls,
-            boolean insecure,
-            boolean readReplica,
-            int priority,
-            boolean leaveOnStop,
-            @Nullable Duration electionTimeout,
-            @Nullable Duration joinTimeout,
-            @Nullable Duration appendTimeout,
-            @Nullable DataSize maxEntrySize,
-            List<String> maps,
-            List<String> counters,
-            List<String> locks,
-            List<String> elections,
-            List<String> queues,
-            boolean acceptMixedLog,
-            @Nullable Integer maxConnections,
-            @Nullable DataSize retainSize,
-            @Nullable Duration retainAge,
-            List<String> peers,
-            @Nullable Path accessFile,
-            boolean witness,
-            boolean rehearseFailover) {
-        this(
-                enabled,
-                listen,
-                advertise,
-                dataDir,
-                join,
-                found,
-                tls,
-                insecure,
-                readReplica,
-                priority,
-                leaveOnStop,
-                electionTimeout,
-                joinTimeout,
-                appendTimeout,
-                maxEntrySize,
-                maps,
-                counters,
-                locks,
-                elections,
-                queues,
-                acceptMixedLog,
-                maxConnections,
-                retainSize,
-                retainAge,
-                peers,
-                accessFile,
-                witness,
-                rehearseFailover,
-                false,
-                Map.of());
-    }
-
-    /** Creates properties of a full member without an access file or a failover rehearsal. */
-    public PandoProperties(
-            boolean enabled,
-            String listen,
-            @Nullable String advertise,
-            @Nullable Path dataDir,
-            List<String> join,
-            boolean found,
-            @Nullable Tls tls,
-            boolean insecure,
-            boolean readReplica,
-            int priority,
-            boolean leaveOnStop,
-            @Nullable Duration electionTimeout,
-            @Nullable Duration joinTimeout,
-            @Nullable Duration appendTimeout,
-            @Nullable DataSize maxEntrySize,
-            List<String> maps,
-            List<String> counters,
-            List<String> locks,
-            List<String> elections,
-            List<String> queues,
-            boolean acceptMixedLog,
-            @Nullable Integer maxConnections,
-            @Nullable DataSize retainSize,
-            @Nullable Duration retainAge,
-            List<String> peers) {
-        this(
-                enabled,
-                listen,
-                advertise,
-                dataDir,
-                join,
-                found,
-                tls,
-                insecure,
-                readReplica,
-                priority,
-                leaveOnStop,
-                electionTimeout,
-                joinTimeout,
-                appendTimeout,
-                maxEntrySize,
-                maps,
-                counters,
-                locks,
-                elections,
-                queues,
-                acceptMixedLog,
-                maxConnections,
-                retainSize,
-                retainAge,
-                peers,
-                null,
-                false,
-                false);
-    }
-
-    /** Creates properties with the defaults for all later components. */
-    public PandoProperties(
-            boolean enabled,
-            String listen,
-            @Nullable String advertise,
-            @Nullable Path dataDir,
-            List<String> join,
-            boolean found,
-            @Nullable Tls tls,
-            boolean insecure,
-            boolean readReplica,
-            int priority,
-            boolean leaveOnStop,
-            @Nullable Duration electionTimeout,
-            @Nullable Duration joinTimeout,
-            @Nullable Duration appendTimeout,
-            @Nullable DataSize maxEntrySize,
-            List<String> maps,
-            List<String> counters,
-            List<String> locks,
-            List<String> elections,
-            List<String> queues) {
-        this(
-                enabled,
-                listen,
-                advertise,
-                dataDir,
-                join,
-                found,
-                tls,
-                insecure,
-                readReplica,
-                priority,
-                leaveOnStop,
-                electionTimeout,
-                joinTimeout,
-                appendTimeout,
-                maxEntrySize,
-                maps,
-                counters,
-                locks,
-                elections,
-                queues,
-                false,
-                null,
-                null,
-                null,
-                List.of());
-    }
-
     /**
      * The member's certificate and trusted CAs, from PEM files, key stores or an SSL bundle. Files are reloaded when
      * they change.
@@ -293,17 +117,7 @@ public record PandoProperties(
             @Nullable String expectedName,
             @Nullable String memberMark,
             @DefaultValue List<String> spiffeMembers,
-            @DefaultValue List<String> spiffeClients) {
-
-        /** The constructor that Spring binds the properties with. */
-        @ConstructorBinding
-        public Tls {}
-
-        /** Creates properties for three PEM files. */
-        public Tls(Path certificate, Path key, Path authorities) {
-            this(certificate, key, authorities, null, null, null, null, null, List.of(), List.of());
-        }
-    }
+            @DefaultValue List<String> spiffeClients) {}
 
     /**
      * A PKCS #12 or JKS file.

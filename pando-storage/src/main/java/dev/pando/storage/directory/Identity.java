@@ -79,72 +79,22 @@ public record Identity(
         mayRejoin = mayRejoin && state == State.REMOVED;
     }
 
-    /** Creates the identity of a member that knows only the default election timeout, and has no alarm. */
-    public Identity(
-            MemberId member,
-            ClusterId cluster,
-            State state,
-            String advertised,
-            Admission admission,
-            boolean mayRejoin,
-            boolean isLoneSeed,
-            int raisedEntryLimit,
-            Map<Integer, Long> wrongSnapshots,
-            Ancestry ancestry) {
+    /** Creates the identity of a new member, which has recorded nothing else yet. */
+    public Identity(MemberId member, ClusterId cluster, State state, String advertised, Admission admission) {
         this(
                 member,
                 cluster,
                 state,
                 advertised,
                 admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                ancestry,
-                0,
+                /* mayRejoin= */ false,
+                /* isLoneSeed= */ false,
+                /* raisedEntryLimit= */ 0,
+                Map.of(),
+                Ancestry.NONE,
+                /* electionTimeoutMs= */ 0,
                 List.of(),
                 Quarantine.NONE);
-    }
-
-    /** Creates the identity of a member whose cluster was not created by a recovery. */
-    public Identity(
-            MemberId member,
-            ClusterId cluster,
-            State state,
-            String advertised,
-            Admission admission,
-            boolean mayRejoin,
-            boolean isLoneSeed,
-            int raisedEntryLimit,
-            Map<Integer, Long> wrongSnapshots) {
-        this(
-                member,
-                cluster,
-                state,
-                advertised,
-                admission,
-                mayRejoin,
-                isLoneSeed,
-                raisedEntryLimit,
-                wrongSnapshots,
-                Ancestry.NONE);
-    }
-
-    /** Creates the identity of a member that is not a lone seed, and has no raised entry limit. */
-    public Identity(
-            MemberId member,
-            ClusterId cluster,
-            State state,
-            String advertised,
-            Admission admission,
-            boolean mayRejoin) {
-        this(member, cluster, state, advertised, admission, mayRejoin, false, 0, Map.of());
-    }
-
-    /** Creates the identity of a member that may not rejoin. */
-    public Identity(MemberId member, ClusterId cluster, State state, String advertised, Admission admission) {
-        this(member, cluster, state, advertised, admission, false);
     }
 
     /** Returns whether the member may have cast votes or acknowledged entries that only its storage records. */

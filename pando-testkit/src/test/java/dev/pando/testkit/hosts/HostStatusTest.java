@@ -55,9 +55,9 @@ class HostStatusTest {
             assertThat(s.hosts())
                     .map(host -> status(host).conditions())
                     .containsExactly(
-                            new Conditions(2, 2, 0, 0, 0, 0, 0, 0, 0),
-                            new Conditions(0, 2, 0, 0, 0, 0, 0, 0, 0),
-                            new Conditions(0, 2, 0, 0, 0, 0, 0, 0, 0));
+                            new Conditions(2, 2, 0, 0, 0, 0, 0, 0, 0, /* partlyCompared= */ 0, /* failing= */ 0),
+                            new Conditions(0, 2, 0, 0, 0, 0, 0, 0, 0, /* partlyCompared= */ 0, /* failing= */ 0),
+                            new Conditions(0, 2, 0, 0, 0, 0, 0, 0, 0, /* partlyCompared= */ 0, /* failing= */ 0));
             s.hosts().forEach(HostStatusTest::listGroups);
             s.runFor(1_000);
         }
@@ -77,7 +77,8 @@ class HostStatusTest {
         }
         s.awaitSilence();
 
-        assertThat(status(s.host(0)).conditions()).isEqualTo(new Conditions(2, 2, 0, 0, 0, 0, 0, 2, 2));
+        assertThat(status(s.host(0)).conditions())
+                .isEqualTo(new Conditions(2, 2, 0, 0, 0, 0, 0, 2, 2, /* partlyCompared= */ 0, /* failing= */ 0));
         assertThat(status(s.host(0)).worst().lag())
                 .isGreaterThanOrEqualTo(7)
                 .isEqualTo(QuiescentGroup.statusOf(
@@ -88,7 +89,8 @@ class HostStatusTest {
         s.host(1).kill();
         s.runFor(5_000);
 
-        assertThat(status(s.host(0)).conditions()).isEqualTo(new Conditions(0, 0, 2, 2, 2, 0, 0, 0, 0));
+        assertThat(status(s.host(0)).conditions())
+                .isEqualTo(new Conditions(0, 0, 2, 2, 2, 0, 0, 0, 0, /* partlyCompared= */ 0, /* failing= */ 0));
     }
 
     @Test
@@ -180,7 +182,8 @@ class HostStatusTest {
         s.runFor(100);
 
         assertThat(status(host).replicas()).isEqualTo(new Replicas(0, 2, 0, 1, 10_000));
-        assertThat(status(host).conditions()).isEqualTo(new Conditions(2, 0, 0, 0, 1, 1, 0, 1, 0));
+        assertThat(status(host).conditions())
+                .isEqualTo(new Conditions(2, 0, 0, 0, 1, 1, 0, 1, 0, /* partlyCompared= */ 0, /* failing= */ 0));
     }
 
     @Test

@@ -262,7 +262,8 @@ public record GroupView(
                 roleOf(replica),
                 replica.state().label(),
                 replica.problem(),
-                replica.commitIndex());
+                replica.commitIndex(),
+                /* memberState= */ "");
     }
 
     private String roleOf(ReplicaState replica) {
