@@ -6,23 +6,18 @@ import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.hosts.FleetUpgradeCheck;
 import dev.pando.compatibility.hosts.HostDataCheck;
-import dev.pando.compatibility.hosts.HostUpgradeCheck;
-import dev.pando.compatibility.mistakes.MismatchedJoinCheck;
-import dev.pando.compatibility.mistakes.MixedLogCheck;
 import dev.pando.compatibility.storage.AccessFileCheck;
 import dev.pando.compatibility.storage.ClusterDataCheck;
-import dev.pando.compatibility.storage.DriverDataCheck;
 import dev.pando.compatibility.storage.FleetDataCheck;
-import dev.pando.compatibility.storage.ServiceDataCheck;
+import dev.pando.compatibility.storage.MixedLogCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
-import dev.pando.compatibility.surface.SurfaceCheck;
-import dev.pando.compatibility.upgrade.AccessUpgradeCheck;
 import dev.pando.compatibility.upgrade.ApplicationUpgradeCheck;
 import dev.pando.compatibility.upgrade.DriverUpgradeCheck;
 import dev.pando.compatibility.upgrade.LockUpgradeCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
 import dev.pando.compatibility.upgrade.MapWorkload;
 import dev.pando.compatibility.upgrade.MixedResultsCheck;
+import dev.pando.compatibility.upgrade.OldPeersCheck;
 import dev.pando.compatibility.upgrade.PolicyUpgradeCheck;
 import dev.pando.compatibility.upgrade.RocksUpgradeCheck;
 import dev.pando.compatibility.upgrade.RollingOptionsCheck;
@@ -86,20 +81,14 @@ public final class Gate implements Callable<Integer> {
     @Parameters(paramLabel = "CHECK[@RELEASE]")
     private List<String> selectors = new ArrayList<>();
 
-    /**
-     * One check against one release.
-     *
-     * @param isQuick whether every change runs it. Each release costs a build and its own checks, so that holds only
-     *     for the newest release
-     */
-    private record Run(String name, Check check, Build release, boolean isQuick) {
+    /** One check against one release. */
+    private record Run(String name, Check check, Build release) {
         String id() {
             return name + "@" + release.name();
         }
 
         boolean matches(String selector) {
-            return Stream.of(name, isQuick ? "quick" : "slow")
-                    .anyMatch(word -> selector.equals(word) || selector.equals(word + "@" + release.name()));
+            return selector.equals(name) || selector.equals(id());
         }
     }
 
@@ -113,21 +102,16 @@ public final class Gate implements Callable<Integer> {
         Map<String, Check> checks = new LinkedHashMap<>(); // the slowest first
         checks.put("upgrade-transactions", new TransactionUpgradeCheck());
         checks.put("upgrade-fleet", new FleetUpgradeCheck());
-        checks.put("upgrade-hosts", new HostUpgradeCheck());
         checks.put("upgrade-services", new ServiceUpgradeCheck());
         checks.put("upgrade-driver", new DriverUpgradeCheck());
         checks.put("upgrade-map", new UpgradeCheck(new MapWorkload()));
         checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
-        checks.put("upgrade-access", new AccessUpgradeCheck());
         checks.put("upgrade-locks", new LockUpgradeCheck());
         checks.put("upgrade-witness", new WitnessUpgradeCheck());
         checks.put("upgrade-policy", new PolicyUpgradeCheck());
         checks.put("fleet-recovery-data", FleetDataCheck.ofRecoveries());
         checks.put("fleet-data", FleetDataCheck.ofMetadata());
-        checks.put("surface", new SurfaceCheck());
         checks.put("stored-data", new StoredDataCheck());
-        checks.put("service-data", new ServiceDataCheck());
-        checks.put("driver-data", new DriverDataCheck());
         checks.put("cluster-data", new ClusterDataCheck());
         checks.put("host-data", new HostDataCheck());
         checks.put("mixed-results", new MixedResultsCheck());
@@ -135,7 +119,7 @@ public final class Gate implements Callable<Integer> {
         checks.put("upgrade-versions", new VersionUpgradeCheck());
         checks.put("upgrade-rocksdb", new RocksUpgradeCheck());
         checks.put("upgrade-options", new RollingOptionsCheck());
-        checks.put("mismatched-join", new MismatchedJoinCheck());
+        checks.put("old-peers", new OldPeersCheck());
         checks.put("mixed-log", new MixedLogCheck());
         checks.put("access-file", new AccessFileCheck());
         checks.put("api", new ApiCheck());
@@ -151,7 +135,7 @@ public final class Gate implements Callable<Integer> {
                 .toList();
         if (possible.isEmpty() || !unknown.isEmpty()) {
             List<String> ids = possible.stream().map(Run::id).toList();
-            out.println("Cannot run the checks " + unknown + "; choose from quick, slow and " + ids + ".");
+            out.println("Cannot run the checks " + unknown + "; choose from " + ids + ".");
             return CommandLine.ExitCode.USAGE;
         }
         List<Run> selected = possible.stream()
@@ -166,12 +150,12 @@ public final class Gate implements Callable<Integer> {
 
     private List<Run> possibleRuns() {
         List<Run> runs = new ArrayList<>();
-        Build newest = new Build(releases.get(releases.size() - 1));
-        checks.forEach((name, check) -> releases.stream()
-                .map(Build::new)
-                .filter(check::appliesTo)
-                .forEach(
-                        release -> runs.add(new Run(name, check, release, check.isQuick() && release.equals(newest)))));
+        List<Build> builds = releases.stream().map(Build::new).toList();
+        checks.forEach((name, check) -> {
+            for (Build release : check.select(builds)) {
+                runs.add(new Run(name, check, release));
+            }
+        });
         return runs;
     }
 

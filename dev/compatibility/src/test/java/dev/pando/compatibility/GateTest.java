@@ -27,10 +27,10 @@ class GateTest {
     Path work;
 
     @Test
-    void runsEveryCheckAgainstEveryRelease() {
+    void runsACheckAgainstThePreviousReleaseByDefault() {
         assertThat(gate(Map.of("a", PASSES, "b", PASSES), "--release=one", "--release=two"))
                 .isZero();
-        assertThat(output.toString()).contains("PASS a@one", "PASS a@two", "PASS b@one", "PASS b@two");
+        assertThat(output.toString()).contains("PASS a@two", "PASS b@two", "2 of 2");
     }
 
     @Test
@@ -79,25 +79,11 @@ class GateTest {
     }
 
     @Test
-    void listsTheQuickOrTheSlowChecksWithoutRunningThem() {
-        Map<String, Check> checks = Map.of("a", PASSES, "hosts", new HostDataCheck());
-
-        assertThat(gate(checks, "--release=0.1", "--release=0.2", "--list", "slow"))
-                .isZero();
-        assertThat(gate(checks, "--release=0.1", "--release=0.2", "--list", "quick"))
-                .isZero();
-        assertThat(output.toString().lines()).containsExactly("a@0.1", "a@0.2", "hosts@0.2");
-    }
-
-    @Test
-    void aQuickCheckOfAnOlderReleaseIsListedAsSlow() {
+    void listsADataCheckForEachReleaseThatHasSuchData() {
         Map<String, Check> checks = Map.of("hosts", new HostDataCheck());
 
-        gate(checks, "--release=0.2", "--release=0.3", "--release=0.4", "--list", "quick");
-        assertThat(output.toString().lines()).containsExactly("hosts@0.4");
-
-        output.getBuffer().setLength(0);
-        gate(checks, "--release=0.2", "--release=0.3", "--release=0.4", "--list", "slow");
+        assertThat(gate(checks, "--release=0.1", "--release=0.2", "--release=0.3", "--list"))
+                .isZero();
         assertThat(output.toString().lines()).containsExactly("hosts@0.2", "hosts@0.3");
     }
 

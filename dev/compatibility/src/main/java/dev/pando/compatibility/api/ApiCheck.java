@@ -2,6 +2,7 @@ package dev.pando.compatibility.api;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.Repository;
 import dev.pando.compatibility.harness.Sandbox;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -18,37 +19,48 @@ import japicmp.model.JApiImplementedInterface;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Runs japicmp on the published jars and reports source and binary incompatibilities in the release's exported API. */
+/**
+ * Runs japicmp on the exported types that the release's user docs show, and reports the source and binary
+ * incompatibilities that {@code accepted-breaks.txt} does not list.
+ */
 public final class ApiCheck implements Check {
     /** The Spring Boot starter's dependencies, Flyway, SQLite and Jackson 3, which the CLI's jar does not contain. */
     private static final Pattern UNAVAILABLE_CLASSES = Pattern.compile(
             "(org\\.springframework|org\\.aopalliance|net\\.javacrumbs|org\\.flywaydb|org\\.sqlite|tools\\.jackson)\\..*");
 
     @Override
-    public boolean isQuick() {
-        return true;
+    public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
+        List<Pattern> accepted = Files.readAllLines(Repository.gateFile("accepted-breaks.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(Pattern::compile)
+                .toList();
+        return run(release, current, Manual.of(release), accepted);
     }
 
-    @Override
-    public Result run(Build release, Build current, Sandbox sandbox) throws IOException {
+    /** @param accepted each matches the start of the problems that it excuses */
+    static Result run(Build release, Build current, Manual manual, List<Pattern> accepted) throws IOException {
         List<JApiClass> classes = compare(release, current);
         ReleasedTypes types = new ReleasedTypes(release, classes);
-        List<JApiClass> exported = classes.stream().filter(types::isExported).toList();
-        List<String> problems = new ArrayList<>();
-        exported.forEach(type -> problems.addAll(incompatibilities(type, types)));
-        if (exported.isEmpty()) {
-            problems.add("the release exports no type");
+        List<JApiClass> shown = classes.stream()
+                .filter(types::isExported)
+                .filter(type -> manual.shows(type.getFullyQualifiedName()))
+                .toList();
+        if (shown.isEmpty()) {
+            return new Result("no types", List.of("the release's docs show no exported type"));
         }
-        return new Result(
-                exported.size() + " exported types in "
-                        + release.publishedJars().size() + " jars",
-                problems);
+        List<String> problems = shown.stream()
+                .flatMap(type -> incompatibilities(type, types).stream())
+                .filter(problem -> accepted.stream()
+                        .noneMatch(pattern -> pattern.matcher(problem).lookingAt()))
+                .toList();
+        return new Result(shown.size() + " documented types", problems);
     }
 
     private static List<JApiClass> compare(Build release, Build current) throws IOException {

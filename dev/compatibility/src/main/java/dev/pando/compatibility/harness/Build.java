@@ -26,14 +26,14 @@ public record Build(Path directory) {
         return directory.getFileName().toString();
     }
 
-    /** Whether this is 0.1, which has no hosts, no backups of compacted logs and only protocol level 1. */
-    public boolean isFirstRelease() {
-        return name().equals("0.1");
-    }
-
     /** Whether this is the given release or a later one. The current build is later than every release. */
     public boolean isAtLeast(String version) {
         return name().equals(CURRENT) || Arrays.compare(numbers(name()), numbers(version)) >= 0;
+    }
+
+    /** Returns the given release and the later ones. */
+    public static List<Build> since(String version, List<Build> releases) {
+        return releases.stream().filter(release -> release.isAtLeast(version)).toList();
     }
 
     private static int[] numbers(String version) {

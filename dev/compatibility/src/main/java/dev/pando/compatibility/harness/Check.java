@@ -7,14 +7,14 @@ import java.util.List;
 public interface Check {
     Result run(Build release, Build current, Sandbox sandbox) throws Exception;
 
-    /** Whether the release has the features that this check covers. */
-    default boolean appliesTo(Build release) {
-        return true;
-    }
-
-    /** Whether the check is cheap enough to run for every change, against the newest release. */
-    default boolean isQuick() {
-        return false;
+    /**
+     * Returns the releases that this check runs against. The default is the previous release, because no other may
+     * share a cluster with the current build.
+     *
+     * @param releases all releases, oldest first
+     */
+    default List<Build> select(List<Build> releases) {
+        return List.of(releases.getLast());
     }
 
     /**

@@ -20,17 +20,7 @@ public record RunningHost(Child process, Path data, String address, Http http) {
         return new RunningHost(process, data, announcement.required("address").asText(), http);
     }
 
-    /** Fails unless a build rejects this stopped host's data with the expected pattern, and changes none of it. */
-    public void expectRejectedStart(Sandbox sandbox, Build build, String expected)
-            throws IOException, InterruptedException {
-        RunningMember.expectRejectedData(sandbox, build, data, address, List.of("host"), expected);
-    }
-
     public JsonNode status(String group) throws IOException, InterruptedException {
         return http.getJson("/groups/" + group + "/status");
-    }
-
-    public int protocolLevel(String group) throws IOException, InterruptedException {
-        return status(group).required("protocolLevel").asInt();
     }
 }

@@ -18,9 +18,6 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
     /** Loopback, with a port that the system picks. */
     public static final String ANY_PORT = "127.0.0.1:0";
 
-    /** The protocol level from which a cluster knows its state machines. */
-    public static final int CATALOG_LEVEL = 2;
-
     private static final String ELECTION_TIMEOUT = StoredData.ELECTION_TIMEOUT.toSeconds() + "s";
 
     /** The smallest size, so that a short log spans many segments and can be compacted. */

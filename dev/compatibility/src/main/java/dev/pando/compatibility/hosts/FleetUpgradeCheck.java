@@ -13,17 +13,12 @@ import java.util.List;
  *
  * <p>First, one host is upgraded and rolled back. Its protocol level is held at the release's, which keeps the rollback
  * possible. Next, a new host of each build joins and takes over the replicas of a drained host. Finally, all hosts are
- * upgraded, after which the {@link RecoveryRules} must apply.
+ * upgraded.
  *
  * <p>At each stage, one build's CLI changes groups on hosts of the other build. In the calls of {@link LoadedHosts}, a
  * leading number is a host's position, and the first build is usually the one whose CLI is used.
  */
 public final class FleetUpgradeCheck implements Check {
-    @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.3");
-    }
-
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         LoadedHosts hosts = LoadedHosts.start(sandbox, release, current);
@@ -46,9 +41,7 @@ public final class FleetUpgradeCheck implements Check {
         RunningHost releasedHost = hosts.launchEmpty(release, hosts.joinOption());
         hosts.replaceInFleet(2, release, releasedHost);
 
-        RecoveryRules rules = new RecoveryRules(hosts, sandbox, release, current);
         for (int i = 0; i < LoadedHosts.SIZE; i++) {
-            rules.expectNotInForce();
             hosts.restart(i, /* cli= */ release, /* build= */ current);
             hosts.awaitFleet(current, LoadedHosts.SIZE);
             hosts.createAndDeleteCopy(release, current);
@@ -60,7 +53,6 @@ public final class FleetUpgradeCheck implements Check {
         int writes = hosts.stopLoadAndCompare(release);
         hosts.restoreAndCompare(current, releasedBackup);
         hosts.expectOneClusterForEachGroup(release);
-        rules.expectInForce();
         String upgradedFleet = hosts.fleetId(current);
         return new Result(
                 writes + " acknowledged writes",

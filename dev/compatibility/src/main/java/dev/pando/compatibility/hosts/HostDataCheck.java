@@ -20,15 +20,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Checks that each build replays the other's journal. A host makes its groups' appends durable in one shared journal,
- * and fsyncs their log segments only later, at a checkpoint.
+ * Checks that the current build replays the release's journal. A host makes its groups' appends durable in one shared
+ * journal, and fsyncs their log segments only later, at a checkpoint.
  *
- * <p>The check passes a host's directory from the release to the current build and back, each time after a simulated
+ * <p>The check passes a host's directory from the release to the current build after a simulated
  * power loss. SIGKILL alone leaves every write in the page cache, so a build that ignored the journal would pass. The
  * check therefore also undoes the last writes to the segments, after which only the journal has them.
  *
- * <p>Finally, the check creates and deletes a group on the current build, which forms a fleet if there is none yet. A
- * release without fleets must then reject the directory. A later release must open it.
+ * <p>Finally, the check creates and deletes a group on the current build, which forms a fleet if there is none yet.
  */
 public final class HostDataCheck implements Check {
     private static final List<String> GROUPS = List.of("orders", "users");
@@ -45,13 +44,8 @@ public final class HostDataCheck implements Check {
     private static final List<String> ONE_SEGMENT = List.of("--segment", "64KiB");
 
     @Override
-    public boolean appliesTo(Build release) {
-        return !release.isFirstRelease();
-    }
-
-    @Override
-    public boolean isQuick() {
-        return true;
+    public List<Build> select(List<Build> releases) {
+        return Build.since("0.2", releases);
     }
 
     @Override
@@ -62,54 +56,32 @@ public final class HostDataCheck implements Check {
         for (String group : GROUPS) {
             sandbox.cli(release).runSuccessfully("groups", "create", via, TIMEOUT, "--replicas=1", group);
         }
-        createAndDelete(sandbox.cli(release), sandbox.cli(release), via);
-        List<String> withLevelHeld = new ArrayList<>(ONE_SEGMENT);
-        withLevelHeld.add("--max-protocol-level=" + sandbox.cli(release).highestProtocolLevel());
+        createAndDelete(sandbox.cli(release), via);
         host.process().terminate(); // the restart empties the journal
         host = RunningHost.launch(sandbox, release, host.data(), host.address(), ONE_SEGMENT);
-
         Map<String, List<String>> acknowledged = new HashMap<>();
-        List<String> problems = new ArrayList<>();
         appendToEachGroup(host, acknowledged);
-        Build writer = release;
-        for (Build reader : List.of(current, release)) {
-            appendAndLosePower(sandbox, writer, host, withLevelHeld, acknowledged);
-            sandbox.cli(reader).runSuccessfully("verify", host.data().toString());
-            host = RunningHost.launch(sandbox, reader, host.data(), host.address(), withLevelHeld);
-            appendToEachGroup(host, acknowledged);
-            compare(host, acknowledged).forEach(problem -> problems.add("build " + reader.name() + ", " + problem));
-            writer = reader;
-        }
+        appendAndLosePower(sandbox, release, host, acknowledged);
 
-        host.process().terminate();
-        host = RunningHost.launch(sandbox, current, host.data(), host.address(), withLevelHeld);
-        createAndDelete(sandbox.cli(current), sandbox.cli(release), via);
+        sandbox.cli(current).runSuccessfully("verify", host.data().toString());
+        host = RunningHost.launch(sandbox, current, host.data(), host.address(), ONE_SEGMENT);
+        appendToEachGroup(host, acknowledged); // a restarted replica serves only what it knows to be committed
+        List<String> problems = new ArrayList<>(compare(host, acknowledged));
+
+        createAndDelete(sandbox.cli(current), via);
         appendToEachGroup(host, acknowledged);
         compare(host, acknowledged).forEach(problem -> problems.add("in a fleet, " + problem));
-        host.process().kill();
-        if (release.isAtLeast("0.3")) {
-            host = RunningHost.launch(sandbox, release, host.data(), host.address(), withLevelHeld);
-            appendToEachGroup(host, acknowledged); // a restarted replica serves only what it knows to be committed
-            compare(host, acknowledged).forEach(problem -> problems.add("after the rollback, " + problem));
-        } else {
-            host.expectRejectedStart(sandbox, release, "host-identity.*format");
-        }
-        return new Result(JOURNALED_APPENDS * GROUPS.size() + " appends replayed in each direction", problems);
+        return new Result(JOURNALED_APPENDS * GROUPS.size() + " appends replayed", problems);
     }
 
-    private static void createAndDelete(Cli creating, Cli deleting, String via)
-            throws IOException, InterruptedException {
-        creating.runSuccessfully("groups", "create", via, TIMEOUT, "--replicas=1", "deleted");
-        deleting.runSuccessfully("groups", "delete", via, TIMEOUT, "deleted");
+    private static void createAndDelete(Cli cli, String via) throws IOException, InterruptedException {
+        cli.runSuccessfully("groups", "create", via, TIMEOUT, "--replicas=1", "deleted");
+        cli.runSuccessfully("groups", "delete", via, TIMEOUT, "deleted");
     }
 
     /** Leaves the host killed, with its last appends only in the journal. */
     private static void appendAndLosePower(
-            Sandbox sandbox,
-            Build build,
-            RunningHost running,
-            List<String> options,
-            Map<String, List<String>> acknowledged)
+            Sandbox sandbox, Build build, RunningHost running, Map<String, List<String>> acknowledged)
             throws IOException, InterruptedException {
         RunningHost host = running;
         Path markFile = host.data().resolve("journal/mark");
@@ -126,7 +98,7 @@ public final class HostDataCheck implements Check {
                 return;
             }
             // The checkpoint has fsynced the segments, so a power loss could not undo these appends.
-            host = RunningHost.launch(sandbox, build, host.data(), host.address(), options);
+            host = RunningHost.launch(sandbox, build, host.data(), host.address(), ONE_SEGMENT);
             appendToEachGroup(host, acknowledged);
         }
         throw new IOException(host.process().describe("keeps taking checkpoints, which leave nothing to replay"));

@@ -3,12 +3,10 @@ package dev.pando.compatibility.hosts;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
-import dev.pando.compatibility.harness.Cli;
 import dev.pando.compatibility.harness.Json;
 import dev.pando.compatibility.harness.RunningHost;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
-import dev.pando.compatibility.harness.Statuses;
 import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.AwaitFleet;
 import dev.pando.compatibility.programs.Load;
@@ -16,12 +14,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The hosts that {@link HostUpgradeCheck} and {@link FleetUpgradeCheck} upgrade: three processes, identified by their
+ * The hosts that {@link FleetUpgradeCheck} upgrades: three processes, identified by their
  * positions 0 to 2. They run a sharded map, to which a client of each build writes continuously, and an idle group with
  * a compacted log.
  *
@@ -32,7 +29,7 @@ import java.util.stream.Stream;
 final class LoadedHosts {
     static final int SIZE = 3;
 
-    static final String IDLE_GROUP = "idle";
+    private static final String IDLE_GROUP = "idle";
     private static final String COPY = "copy";
     private static final List<String> SHARDS = IntStream.range(0, Load.SHARDS)
             .mapToObj(shard -> Load.MAP_NAME + "-" + shard + "-of-" + Load.SHARDS)
@@ -73,44 +70,24 @@ final class LoadedHosts {
         return started;
     }
 
-    int protocolLevel() throws IOException, InterruptedException {
-        return hosts.get(0).protocolLevel(IDLE_GROUP);
-    }
-
     /** Restarts a host with another build. The host first follows and then leads. */
     void restart(int position, Build cli, Build build, String... options) throws IOException, InterruptedException {
         RunningHost stopped = hosts.get(position);
         pando(cli, "groups", "wait-to-stop", stopped.address());
         stopped.process().terminate();
-        relaunch(position, build, options);
+        hosts.set(position, launch(build, stopped.data(), stopped.address(), options));
         followAndLead(hosts.get(position));
     }
 
-    RunningHost host(int position) {
-        return hosts.get(position);
-    }
-
-    /** Starts a host that has stopped. */
-    void relaunch(int position, Build build, String... options) throws IOException, InterruptedException {
-        RunningHost stopped = hosts.get(position);
-        hosts.set(position, launch(build, stopped.data(), stopped.address(), options));
-    }
-
-    /** Moves a host's replicas to an empty host, which takes its position. */
-    void drain(int position, Build cli, RunningHost empty) throws IOException, InterruptedException {
+    /** Moves a host's replicas to an empty host that is joining, and takes its position. The fleet forgets the old one. */
+    void replaceInFleet(int position, Build cli, RunningHost joining) throws IOException, InterruptedException {
         RunningHost drained = hosts.get(position);
-        hosts.set(position, empty);
+        awaitFleet(cli, SIZE + 1);
+        hosts.set(position, joining);
         pando(cli, "groups", "drain", drained.address());
         drained.process().terminate();
-        followAndLead(hosts.get(position));
-    }
-
-    /** Like {@link #drain}, for an empty host that is joining the fleet. The fleet then forgets the drained host. */
-    void replaceInFleet(int position, Build cli, RunningHost joining) throws IOException, InterruptedException {
-        String drained = hosts.get(position).address();
-        awaitFleet(cli, SIZE + 1);
-        drain(position, cli, joining);
-        pando(cli, "groups", "remove-host", drained);
+        followAndLead(joining);
+        pando(cli, "groups", "remove-host", drained.address());
         awaitFleet(cli, SIZE);
     }
 
@@ -124,10 +101,6 @@ final class LoadedHosts {
         return launch(build, newDirectory("host"), RunningMember.ANY_PORT, options);
     }
 
-    String peersOption() {
-        return "--peers=" + String.join(",", addresses());
-    }
-
     String joinOption() {
         return "--join=" + hosts.get(0).address();
     }
@@ -138,39 +111,18 @@ final class LoadedHosts {
                 .finishSuccessfully();
     }
 
-    /** Checks that a change fails, and names exactly the hosts at these positions as those to upgrade. */
-    void expectUpgradeDemanded(Build cli, List<Integer> positions) throws IOException, InterruptedException {
-        Child create = expectRejectedCreate(cli, hosts.get(0), COPY, "upgrade");
-        for (int i = 0; i < SIZE; i++) {
-            boolean isNamed = create.errorOutput().contains(hosts.get(i).address());
-            boolean needsUpgrade = positions.contains(i);
-            if (isNamed != needsUpgrade) {
-                throw new IOException(create.describe("named the wrong hosts of " + List.of(addresses())));
-            }
-        }
-    }
-
-    /** Checks that the CLI cannot create the idle group again, even through a host that has no replica of it. */
-    void expectNameTaken(Build cli, RunningHost empty) throws IOException, InterruptedException {
-        expectRejectedCreate(cli, empty, IDLE_GROUP, "already");
-    }
-
     /** Checks that a group that one CLI creates exists for the other, and deletes it. */
     void createAndDeleteCopy(Build cli, Build other) throws IOException, InterruptedException {
         pando(cli, "groups", "create", COPY);
-        expectRejectedCreate(other, hosts.get(0), COPY, "already");
+        expectCopyExists(other);
         pando(cli, "groups", "delete", COPY);
     }
 
-    private Child expectRejectedCreate(Build cli, RunningHost via, String group, String expected)
-            throws IOException, InterruptedException {
-        Child create = sandbox.pando(
-                cli, List.of("groups", "create", group, "--replicas=1", "--timeout=1m", "--via=" + via.address()));
-        String error = create.awaitFailure().toLowerCase(Locale.ROOT);
-        if (!error.contains(expected)) {
-            throw new IOException(create.describe("failed without mentioning '" + expected + "'"));
+    private void expectCopyExists(Build cli) throws IOException, InterruptedException {
+        Child create = sandbox.pando(cli, throughAllHosts("groups", "create", COPY, "--replicas=1"));
+        if (!create.awaitFailure().contains("already")) {
+            throw new IOException(create.describe("failed without mentioning that the group exists already"));
         }
-        return create;
     }
 
     void expectOneClusterForEachGroup(Build cli) throws IOException, InterruptedException {
@@ -180,19 +132,6 @@ final class LoadedHosts {
         if (!listed.equals(GROUPS.stream().sorted().toList())) {
             throw new IOException("`groups list` of build " + cli.name() + " shows " + listed + ".");
         }
-    }
-
-    void awaitDefaultLevel() throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
-        for (String group : GROUPS) {
-            while (!Statuses.isAtDefaultLevel(hosts.get(0).status(group))) {
-                if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new IOException("The protocol level of group " + group + " did not rise.");
-                }
-                awaitWrites();
-            }
-        }
-        awaitWrites();
     }
 
     /** Backs up the idle group, and returns the file. */
@@ -309,13 +248,8 @@ final class LoadedHosts {
     }
 
     /** Runs a CLI command against the hosts, and returns its output. The command must succeed. */
-    String pando(Build cli, String... command) throws IOException, InterruptedException {
+    private String pando(Build cli, String... command) throws IOException, InterruptedException {
         return sandbox.cli(cli).runSuccessfully(throughAllHosts(command).toArray(String[]::new));
-    }
-
-    /** Like {@link #pando}, for a command that may fail. */
-    Cli.Outcome tryPando(Build cli, String... command) throws IOException, InterruptedException {
-        return sandbox.cli(cli).run(throughAllHosts(command));
     }
 
     private List<String> throughAllHosts(String... command) {

@@ -10,7 +10,6 @@ import dev.pando.ClientSession;
 import dev.pando.Entry;
 import dev.pando.Member;
 import dev.pando.Replay;
-import dev.pando.core.feature.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +23,7 @@ import java.util.stream.IntStream;
  *
  * <p>{@code write} leaves a whole log and a backup of it; {@code write-compacted} leaves a snapshot and entries after
  * it, and {@code write-compacted-backup} also a backup of them.
- * {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
- * {@code back-up-compacted} leaves a backup with a snapshot, and prints its path. {@code extend} resumes the data
- * directory and appends several segments at the newest protocol level.
+ * {@code read} resumes the data directory and continues its log; {@code restore} starts a new cluster from the backup.
  */
 public final class LogData {
     private static final int BATCH = 100;
@@ -44,8 +41,6 @@ public final class LogData {
             case "write" -> data.writeWithBackup();
             case "write-compacted" -> data.writeCompacted(false);
             case "write-compacted-backup" -> data.writeCompacted(true);
-            case "back-up-compacted" -> data.backUpCompacted();
-            case "extend" -> data.extend();
             case "read" -> data.read();
             case "restore" -> data.restore();
             default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
@@ -58,14 +53,6 @@ public final class LogData {
         append(member, 1);
         StoredData.backUp(member, backupFile());
         StoredData.reportAndAwaitKill(content);
-    }
-
-    private void backUpCompacted() throws IOException {
-        try (Member member = options(StoredData.dataDirectory(directory)).start(LISTEN)) {
-            member.log().compact(append(member, 1).index(), payloads(1 + BATCH));
-            StoredData.backUp(member, backupFile());
-        }
-        System.out.println(backupFile());
     }
 
     private void writeCompacted(boolean withBackup) throws IOException {
@@ -84,31 +71,31 @@ public final class LogData {
         StoredData.reportAndAwaitKill(content);
     }
 
+    /** Continues the log, which then has segments of both builds' formats, and reads it after another restart. */
     private void read() throws IOException {
         try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
             // The stored session must recognize the retry as a duplicate. Otherwise the log gains an entry.
             member.clientSession(Files.readString(sessionFile()))
                     .append(1, List.of(payload(0)))
                     .join();
-            print(member);
-        }
-    }
-
-    private void extend() {
-        try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
-            while (member.committedProtocolLevel() < FeatureLevel.PACKED_SEGMENTS) {
+            // After a rise of the protocol level, the log writer may use the old format for two more batches.
+            for (int batch = 0; batch < 3; batch++) {
                 append(member, 1);
             }
-            // The log writer learns of the commit with the next batch, and uses the new format from the one after it.
-            append(member, 1);
-            append(member, 1);
         }
-        content.forEach(System.out::println);
+        try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
+            List<String> lines = lines(member);
+            int inherited = lines.size() - content.size();
+            if (!lines.subList(inherited, lines.size()).equals(content)) {
+                throw new IllegalStateException("The log does not end with the entries that the reader appended.");
+            }
+            lines.subList(0, inherited).forEach(System.out::println);
+        }
     }
 
     private void restore() {
         try (Member member = options(directory.resolve("restored")).restore(LISTEN, backupFile())) {
-            print(member);
+            lines(member).forEach(System.out::println);
         }
     }
 
@@ -129,23 +116,25 @@ public final class LogData {
         return positions.get(BATCH - 1);
     }
 
-    /** Prints the snapshot and all later data entries. A new append marks the end and shows that writes still work. */
-    private static void print(Member member) {
+    /** Describes the snapshot and all later data entries. A new append marks the end and shows that writes still work. */
+    private static List<String> lines(Member member) {
+        List<String> lines = new ArrayList<>();
         long endIndex = member.log().append(new byte[0]).index();
         try (Replay replay = member.log().listenFromSnapshot()) {
             replay.snapshot().ifPresent(snapshot -> {
-                System.out.println(snapshotLine(snapshot.index(), snapshot.term()));
-                snapshot.forEach(event -> System.out.println(eventLine(event)));
+                lines.add(snapshotLine(snapshot.index(), snapshot.term()));
+                snapshot.forEach(event -> lines.add(eventLine(event)));
             });
             for (Entry entry : replay.entries()) {
                 if (entry.index() == endIndex) {
                     break;
                 }
                 if (entry.kind() == Entry.Kind.DATA) {
-                    System.out.println(entryLine(entry.index(), entry.term(), entry.payload()));
+                    lines.add(entryLine(entry.index(), entry.term(), entry.payload()));
                 }
             }
         }
+        return lines;
     }
 
     private static List<byte[]> payloads(int firstNumber) {

@@ -2,7 +2,6 @@ package dev.pando.compatibility.programs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.Entry;
 import dev.pando.Listener;
@@ -13,9 +12,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Puts one key into the map of {@link Load}, reads it back, and prints "version value". Arguments: a member's address,
- * the key, and whether the cluster has a catalog. With a catalog, the program first makes mistakes that must fail only
- * themselves, and tails the log past the entries that older clusters do not write.
+ * Puts one key into the map of {@link Load}, reads it back, and prints "version value". Arguments: a member's address
+ * and the key. The program first makes mistakes that must fail only themselves, and tails the log past a timer's entry.
  */
 public final class MapClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -29,12 +27,10 @@ public final class MapClient {
         byte[] value = key.getBytes(UTF_8);
         try (PandoClient client = PandoClient.connect(via, TIMEOUT)) {
             ReplicatedMap map = ReplicatedMap.of(client, Load.MAP_NAME);
-            if (Boolean.parseBoolean(args[2])) {
-                // The members compact under load, and may pass the start of the tail.
-                for (int round = 1; !tailsPastNewEntries(client, via, key); round++) {
-                    if (round == MAX_ROUNDS) {
-                        throw new IllegalStateException("The tail ended early in each of " + round + " rounds.");
-                    }
+            // The members compact under load, and may pass the start of the tail.
+            for (int round = 1; !tailsPastTimer(client, key); round++) {
+                if (round == MAX_ROUNDS) {
+                    throw new IllegalStateException("The tail ended early in each of " + round + " rounds.");
                 }
             }
             long version = map.put(key, value);
@@ -43,20 +39,17 @@ public final class MapClient {
         }
     }
 
-    private static boolean tailsPastNewEntries(PandoClient client, List<String> via, String key) {
+    private static boolean tailsPastTimer(PandoClient client, String key) {
         byte[] value = key.getBytes(UTF_8);
         long from = client.status().commitIndex();
         expectFailure(
                 "no state machine", () -> ReplicatedMap.of(client, "unknown").put(key, value));
-        // A rejected raw append closes an older client.
-        try (PandoClient other = PandoClient.connect(via, TIMEOUT)) {
-            expectFailure("belongs to its state machines", () -> other.append(value));
-        }
+        expectFailure("belongs to its state machines", () -> client.append(value));
         ReplicatedMap.of(client, Load.MAP_NAME).put("expiring", value, 1);
         try {
             awaitTimer(client, from);
             return true;
-        } catch (CompactedException | ClosedException e) { // a 0.1 client reports a compaction as the latter
+        } catch (CompactedException e) {
             System.err.println("The tail ended: " + e);
             return false;
         }

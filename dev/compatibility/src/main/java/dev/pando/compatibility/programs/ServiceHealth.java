@@ -2,13 +2,9 @@ package dev.pando.compatibility.programs;
 
 import dev.pando.Member;
 import dev.pando.Status;
-import dev.pando.core.feature.FeatureLevel;
 import java.util.List;
 
-/**
- * Runs the requests about a member's protocol level and alarms. They need release 0.5, so they are not among the
- * {@link MemberRequests}.
- */
+/** Runs the requests about a member's protocol level and alarms. */
 final class ServiceHealth {
     private ServiceHealth() {}
 
@@ -29,8 +25,7 @@ final class ServiceHealth {
     private static void awaitLevel(Member member) throws InterruptedException {
         StoredData.await("the protocol level to rise", () -> {
             Status status = member.clusterStatus().join();
-            int wantedLevel = Math.max(FeatureLevel.SERVICE_OUTCOMES, status.nextProtocolLevel());
-            return member.committedProtocolLevel() >= wantedLevel;
+            return member.committedProtocolLevel() >= status.nextProtocolLevel();
         });
     }
 }

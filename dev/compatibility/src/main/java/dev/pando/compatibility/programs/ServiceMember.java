@@ -20,28 +20,16 @@ public final class ServiceMember {
                 new ServicesSample().register(options), memberArgs, ServiceHealth.before(ServiceMember::respond));
     }
 
-    private static List<String> respond(String request, Member member) throws InterruptedException {
+    private static List<String> respond(String request, Member member) {
         String[] words = request.split(" ", -1);
         return switch (words[0]) {
             case "submit-up-to" -> ServicesSample.submitAndDump(member, Integer.parseInt(words[1]));
-            default -> {
-                act(request, member);
-                yield List.of();
-            }
-        };
-    }
-
-    private static void act(String request, Member member) throws InterruptedException {
-        switch (request) {
             case "await-ready" -> {
                 member.awaitReady(StoredData.TIMEOUT);
                 RowService.awaitMigration(member);
+                yield List.of();
             }
-            case "fail-batch" -> RowService.submitUncaughtBatch(member);
-            case "await-halt" -> FaultyNotes.awaitHalt(member);
-            case "skip" -> member.skip(FaultyNotes.awaitHalt(member));
-            case "await-running" -> FaultyNotes.awaitRunning(member);
             default -> throw new IllegalArgumentException("Unknown request: " + request);
-        }
+        };
     }
 }

@@ -6,7 +6,6 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
-import dev.pando.core.feature.FeatureLevel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,6 +17,9 @@ import java.util.List;
  */
 final class SkippedBatchSample implements RecipeSample {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("unsaved", Codec.longs(), Codec.longs());
+
+    /** From this protocol level on, a failed batch fails only its command. */
+    private static final int FIRST_LEVEL_WITHOUT_HALT = 5;
 
     private static final class FailingSnapshots implements StateMachine<Long, Long> {
         @Override
@@ -45,7 +47,7 @@ final class SkippedBatchSample implements RecipeSample {
     public void write(Member member, int round) throws InterruptedException {
         member.machine(TYPE).submit(1L);
         RowService.awaitMigration(member);
-        if (member.committedProtocolLevel() < FeatureLevel.SERVICE_OUTCOMES) {
+        if (member.committedProtocolLevel() < FIRST_LEVEL_WITHOUT_HALT) {
             RowService.submitUncaughtBatch(member);
             member.skip(FaultyNotes.awaitHalt(member));
             FaultyNotes.awaitRunning(member);

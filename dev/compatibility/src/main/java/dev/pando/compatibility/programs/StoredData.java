@@ -33,6 +33,7 @@ public final class StoredData {
     /** The smallest segment size, so that a short log spans many segments. */
     static final int SEGMENT_BYTES = 8 << 10;
 
+    private static final int PATTERN_BYTES = 13;
     private static final long POLL_MS = 20;
 
     private StoredData() {}
@@ -91,7 +92,10 @@ public final class StoredData {
         Runtime.getRuntime().halt(1);
     }
 
-    /** Deterministic binary content: mostly short, sometimes empty, sometimes larger than a segment. */
+    /**
+     * Returns deterministic binary content: mostly short, sometimes empty, sometimes larger than a segment. A pattern
+     * repeats in it, which keeps the archives small.
+     */
     static byte[] payload(int number) {
         Random random = new Random(number);
         int length = switch (number % 25) {
@@ -99,8 +103,12 @@ public final class StoredData {
             case 13 -> 3 * SEGMENT_BYTES;
             default -> 1 + random.nextInt(400);
         };
+        byte[] pattern = new byte[PATTERN_BYTES];
+        random.nextBytes(pattern);
         byte[] payload = new byte[length];
-        random.nextBytes(payload);
+        for (int i = 0; i < length; i++) {
+            payload[i] = pattern[i % PATTERN_BYTES];
+        }
         return payload;
     }
 

@@ -67,13 +67,8 @@ public final class AccessFileCheck implements Check {
     private static final List<String> CLIENTS = List.of("admin", "app", "leaked");
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.4");
-    }
-
-    @Override
-    public boolean isQuick() {
-        return true;
+    public List<Build> select(List<Build> releases) {
+        return Build.since("0.4", releases);
     }
 
     @Override

@@ -59,13 +59,8 @@ public final class FleetDataCheck implements Check {
     }
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast(since);
-    }
-
-    @Override
-    public boolean isQuick() {
-        return true;
+    public List<Build> select(List<Build> releases) {
+        return Build.since(since, releases);
     }
 
     @Override

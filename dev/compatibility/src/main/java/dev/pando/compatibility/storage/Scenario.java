@@ -17,22 +17,29 @@ import java.util.stream.Stream;
 /**
  * Data of one kind, which a release writes and the current build reads.
  *
- * @param since the first release that can write it
+ * @param name the name of the scenario's directory in the sandbox
  * @param write the arguments of the program that writes, after which comes the scenario's directory
  * @param reads the same for each way to read the data
  */
-record Scenario(String name, String since, Class<?> program, String write, List<String> reads) {
-    /** Runs each scenario that the release can write, even if an earlier one fails. */
-    static Check.Result runAll(List<Scenario> scenarios, Build release, Build current, Sandbox sandbox)
-            throws InterruptedException {
+record Scenario(String name, Class<?> program, String write, List<String> reads) {
+    private static final String ACKNOWLEDGED = "acknowledged.txt";
+
+    /** Has the release write the data, and kills it. What it has acknowledged is saved beside the data. */
+    void writeWith(Build release, Sandbox sandbox) throws IOException, InterruptedException {
+        Path directory = Files.createDirectory(sandbox.path(name));
+        Child writer = sandbox.program(release, program, arguments(write, directory));
+        List<String> acknowledged = writer.linesBefore(StoredData.WRITTEN);
+        writer.kill();
+        Files.write(directory.resolve(ACKNOWLEDGED), acknowledged);
+    }
+
+    /** Reads each scenario's data, even if an earlier one fails. */
+    static Check.Result readAll(List<Scenario> scenarios, Build current, Sandbox sandbox) throws InterruptedException {
         List<String> counts = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (Scenario scenario : scenarios) {
-            if (!release.isAtLeast(scenario.since())) {
-                continue;
-            }
             try {
-                int items = scenario.writeAndRead(release, current, sandbox);
+                int items = scenario.readWith(current, sandbox);
                 counts.add(scenario.name() + " " + items);
             } catch (IOException e) {
                 problems.add(scenario.name() + ": " + e.getMessage());
@@ -41,11 +48,10 @@ record Scenario(String name, String since, Class<?> program, String write, List<
         return new Check.Result("stored items: " + String.join(", ", counts), problems);
     }
 
-    /** Returns the number of stored items; fails unless each way to read them yields exactly those. */
-    private int writeAndRead(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
-        Path directory = Files.createDirectory(sandbox.path(name));
-        List<String> acknowledged =
-                readUntilWrittenAndKill(sandbox.program(release, program, arguments(write, directory)));
+    /** Returns the number of acknowledged items; fails unless each way to read them yields exactly those. */
+    private int readWith(Build current, Sandbox sandbox) throws IOException, InterruptedException {
+        Path directory = sandbox.path(name);
+        List<String> acknowledged = Files.readAllLines(directory.resolve(ACKNOWLEDGED));
         sandbox.cli(current)
                 .runSuccessfully("verify", StoredData.dataDirectory(directory).toString());
         for (String action : reads) {
@@ -62,11 +68,5 @@ record Scenario(String name, String since, Class<?> program, String write, List<
     private static List<String> arguments(String action, Path directory) {
         return Stream.concat(Stream.of(action.split(" ")), Stream.of(directory.toString()))
                 .toList();
-    }
-
-    static List<String> readUntilWrittenAndKill(Child writer) throws IOException, InterruptedException {
-        List<String> acknowledged = writer.linesBefore(StoredData.WRITTEN);
-        writer.kill();
-        return acknowledged;
     }
 }

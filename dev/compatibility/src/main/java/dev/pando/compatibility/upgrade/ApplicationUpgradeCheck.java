@@ -22,11 +22,6 @@ public final class ApplicationUpgradeCheck implements Check {
     private static final int MEMBERS = 3;
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.3");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         List<Child> members = new ArrayList<>();
         List<String> addresses = new ArrayList<>();

@@ -20,11 +20,6 @@ import java.util.TreeMap;
  */
 public final class DriverUpgradeCheck implements Check {
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.7");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         int releaseLevel = sandbox.cli(release).highestProtocolLevel();
         int currentLevel = sandbox.cli(current).highestProtocolLevel();

@@ -5,7 +5,6 @@ import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
-import dev.pando.compatibility.harness.Statuses;
 import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.Load;
 import java.io.IOException;
@@ -59,7 +58,7 @@ final class LoadedCluster {
                     RunningMember.ANY_PORT,
                     concat(command, workload.memberOptions())));
         }
-        workload.prepare(release, members.get(0));
+        workload.prepare(members.get(0));
         LoadedCluster cluster = new LoadedCluster(sandbox, release, workload, members);
         cluster.makeLeader(members.get(size - 1));
         return cluster;
@@ -76,27 +75,15 @@ final class LoadedCluster {
         }
     }
 
-    /**
-     * Resumes the load and restarts one member after another without holding the protocol level. Returns once every
-     * member has applied the rise to the default level of the build.
-     */
+    /** Resumes the load, and restarts one member after another without holding the protocol level. */
     void upgradeTo(Build build) throws IOException, InterruptedException {
         load = startLoad();
         for (int i = 0; i < members.size(); i++) {
             restart(i, build, List.of());
             if (i == 0) {
-                workload.checkMixed(release, members.get(0));
+                workload.checkMixed(members.get(0));
             }
         }
-        long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
-        while (!Statuses.isAtDefaultLevel(members.get(0).http().getJson("/status"))) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IOException(
-                        members.get(members.size() - 1).process().describe("did not raise the protocol level"));
-            }
-            awaitWritesOnAllMembers();
-        }
-        awaitWritesOnAllMembers();
     }
 
     List<RunningMember> members() {
@@ -135,21 +122,12 @@ final class LoadedCluster {
         String write = workload.writeAndRead(client, acknowledged);
         acknowledged.add(write);
         awaitOnAllMembers(write);
-        return workload.allowsBackup(release) ? restoreAndCompare(restorer, client.backup()) : List.of();
+        return restoreAndCompare(restorer, client.backup());
     }
 
-    /** Uses what the release lacks, which may raise the protocol level. */
-    void useNewFeatures() throws IOException, InterruptedException {
+    /** Checks how the upgraded cluster appears to a client of the release. */
+    void checkUpgraded() throws IOException, InterruptedException {
         workload.checkUpgraded(new Client(sandbox, release, members.get(0)));
-    }
-
-    /** Stops a member, and fails unless the release then rejects its data without changing it. */
-    void expectNoRollback() throws IOException, InterruptedException {
-        RunningMember member = members.get(0);
-        member.process().terminate();
-        // The release names the level, unless the member has already started a segment in a newer format.
-        member.expectRejectedResume(
-                sandbox, release, workload.memberOptions(), "protocol level|is of format|has format version");
     }
 
     /** Returns a problem for each member that does not hold exactly the acknowledged writes, in their order. */

@@ -26,11 +26,6 @@ public final class LockUpgradeCheck implements Check {
     private record Contest(String lock, long token, Child holder, Child waiter) {}
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.3");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         LoadedCluster cluster = LoadedCluster.start(sandbox, release, new MapWorkload("--locks", "locks"));
         Contest heldByRelease = startContest(sandbox, cluster, release, current);

@@ -1,6 +1,5 @@
 package dev.pando.compatibility.upgrade;
 
-import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.Json;
 import dev.pando.compatibility.harness.Transcripts;
@@ -36,11 +35,6 @@ public final class LogWorkload implements Workload {
     @Override
     public List<String> read(Client client) throws IOException, InterruptedException {
         return client.member().readLog();
-    }
-
-    @Override
-    public boolean allowsBackup(Build release) {
-        return true;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.pando.compatibility.upgrade;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.RunningMember;
@@ -16,6 +15,8 @@ import java.util.stream.Stream;
 public final class MapWorkload implements Workload {
     /** Far more than the load writes. */
     private static final long AMPLE_QUOTA_BYTES = 1L << 30;
+
+    private static final int EXIT_QUOTA_EXCEEDED = 10;
 
     private final List<String> moreOptions;
 
@@ -58,76 +59,49 @@ public final class MapWorkload implements Workload {
     }
 
     @Override
-    public boolean allowsBackup(Build release) {
-        return !release.isFirstRelease();
-    }
-
-    @Override
     public List<String> catalog() {
         return List.of(Load.MAP_NAME + " pando/map running");
     }
 
     @Override
     public String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException {
-        RunningMember member = client.member();
-        boolean hasCatalog = member.protocolLevel() >= RunningMember.CATALOG_LEVEL;
-        return client.program(
-                        MapClient.class,
-                        member.address(),
-                        Load.payload(acknowledged.size()),
-                        Boolean.toString(hasCatalog))
-                .strip();
+        String key = Load.payload(acknowledged.size());
+        return client.program(MapClient.class, client.member().address(), key).strip();
     }
 
     @Override
-    public void prepare(Build release, RunningMember leader) throws IOException, InterruptedException {
-        if (hasQuotas(release)) {
-            setQuota(leader, AMPLE_QUOTA_BYTES, 200, "quotaBytes");
-        }
+    public void prepare(RunningMember leader) throws IOException, InterruptedException {
+        setQuota(leader, AMPLE_QUOTA_BYTES);
     }
 
-    /** The load continues, so it would reveal a member that halted, or a rejected quota that took effect. */
+    /** The load continues, so it would reveal a member that halted. */
     @Override
-    public void checkMixed(Build release, RunningMember leader) throws IOException, InterruptedException {
-        if (!hasQuotas(release)) {
-            setQuota(leader, 1, 409, "protocol level 3");
-            return;
-        }
+    public void checkMixed(RunningMember leader) throws IOException, InterruptedException {
         JsonNode usage = leader.http().getJson("/quota");
         if (usage.required("quotaBytes").asLong() != AMPLE_QUOTA_BYTES) {
             throw new IOException(leader.process().describe("lost the release's quota: " + usage));
         }
-        setQuota(leader, 2 * AMPLE_QUOTA_BYTES, 200, "quotaBytes");
+        setQuota(leader, 2 * AMPLE_QUOTA_BYTES);
     }
 
     @Override
     public void checkUpgraded(Client ofRelease) throws IOException, InterruptedException {
-        setQuota(ofRelease.member(), 1, 200, "quotaBytes");
-        if (ofRelease.build().isFirstRelease()) {
-            return; // its CLI has no put
-        }
+        setQuota(ofRelease.member(), 1);
         Child put = ofRelease
                 .sandbox()
                 .pando(
                         ofRelease.build(),
                         List.of("put", "--via", ofRelease.member().address(), "another", "value"));
-        int exitCode = hasQuotas(ofRelease.build()) ? 10 : 1;
-        if (!put.awaitFailure().contains("quota") || put.exitCode() != exitCode) {
+        if (!put.awaitFailure().contains("quota") || put.exitCode() != EXIT_QUOTA_EXCEEDED) {
             throw new IOException(put.describe("did not report the quota as a definite failure"));
         }
     }
 
-    private static boolean hasQuotas(Build release) {
-        return release.isAtLeast("0.3");
-    }
-
-    private static void setQuota(RunningMember member, long bytes, int status, String text)
-            throws IOException, InterruptedException {
+    private static void setQuota(RunningMember member, long bytes) throws IOException, InterruptedException {
         String body = "{\"quotaBytes\": " + bytes + "}";
         var response = member.http().send("PUT", "/quota", body, "Content-Type", "application/json");
-        if (response.statusCode() != status || !response.body().contains(text)) {
-            throw new IOException("PUT /quota should return " + status + " with '" + text + "', but returned "
-                    + response.statusCode() + ": " + response.body());
+        if (response.statusCode() != 200) {
+            throw new IOException("PUT /quota returned " + response.statusCode() + ": " + response.body());
         }
     }
 }

@@ -15,11 +15,6 @@ import java.util.List;
  */
 public final class MixedResultsCheck implements Check {
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.3");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         List<String> problems = new ArrayList<>();
         for (Build majority : List.of(release, current)) {

@@ -18,11 +18,6 @@ import java.util.Locale;
  */
 public final class PolicyUpgradeCheck implements Check {
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.4");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         Path policy = TlsCluster.writePolicy(sandbox, "grant cert:other read */" + Load.MAP_NAME);
         String report = sandbox.cli(release).runSuccessfully("access", "check", "--json", policy.toString());

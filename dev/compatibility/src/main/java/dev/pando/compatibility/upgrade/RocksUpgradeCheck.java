@@ -16,11 +16,6 @@ import java.util.stream.Stream;
  */
 public final class RocksUpgradeCheck implements Check {
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.3");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         MemberProcess first = launch(sandbox, release, "start", "first", RunningMember.ANY_PORT);
         MemberProcess second = joinFromCheckpoint(sandbox, current, "second", first, List.of(first));

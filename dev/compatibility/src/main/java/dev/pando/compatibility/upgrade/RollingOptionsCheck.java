@@ -11,9 +11,9 @@ import java.net.http.HttpResponse;
 import java.util.List;
 
 /**
- * Raises the maximum entry size while it upgrades the release's cluster. The release's members must stay connected, and
- * before 0.5 they cap the limit. Afterwards the release's client reads a large entry from a member with the default
- * limit, and one member is rolled back.
+ * Raises the maximum entry size while it upgrades the release's cluster. The release's members must stay connected.
+ * Afterwards the release's client reads a large entry from a member with the default limit, and one member is rolled
+ * back.
  */
 public final class RollingOptionsCheck implements Check {
     private static final List<String> DEFAULT_LIMIT = List.of("resume");
@@ -26,23 +26,17 @@ public final class RollingOptionsCheck implements Check {
     private static final String JUST_ABOVE_DEFAULT = "y".repeat((1 << 20) + 1);
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.4");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         RunningMember a = RunningMember.launch(sandbox, release, sandbox.path("a"), ANY_PORT, List.of("start"));
         List<String> join = List.of("join", "--via", a.address());
         RunningMember b = RunningMember.launch(sandbox, release, sandbox.path("b"), ANY_PORT, join);
         RunningMember c = RunningMember.launch(sandbox, release, sandbox.path("c"), ANY_PORT, join);
 
-        int statusWhileMixed = release.isAtLeast("0.5") ? 200 : 413;
         c = restart(sandbox, c, current, RAISED_LIMIT);
-        expectStatus(c, JUST_ABOVE_DEFAULT, statusWhileMixed);
+        expectStatus(c, JUST_ABOVE_DEFAULT, 200);
         transferLeadership(sandbox, release, c);
         expectStatus(a, "under the upgraded leader", 200);
-        expectStatus(c, JUST_ABOVE_DEFAULT, statusWhileMixed);
+        expectStatus(c, JUST_ABOVE_DEFAULT, 200);
 
         b = restart(sandbox, b, current, DEFAULT_LIMIT);
         a = restart(sandbox, a, current, DEFAULT_LIMIT);

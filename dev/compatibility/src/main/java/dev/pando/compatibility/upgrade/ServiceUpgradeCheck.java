@@ -4,7 +4,6 @@ import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.programs.ServiceMember;
-import dev.pando.core.feature.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
 
@@ -17,20 +16,12 @@ import java.util.List;
  */
 public final class ServiceUpgradeCheck implements Check {
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.5");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         int heldLevel = sandbox.cli(release).highestProtocolLevel();
         Cluster cluster = new Cluster(sandbox, release, heldLevel);
         cluster.joinFromSnapshot(current);
         cluster.rollTo(current);
         cluster.joinFromSnapshot(release);
-        if (heldLevel < FeatureLevel.SERVICE_OUTCOMES) {
-            cluster.haltAndSkip();
-        }
         cluster.rollTo(release);
         cluster.raiseLevel(current);
         return new Result(
@@ -64,16 +55,6 @@ public final class ServiceUpgradeCheck implements Check {
             MemberProcess joiner = members.add(build, heldLevel);
             joiner.expectReceivedSnapshot();
             writeThrough(joiner);
-        }
-
-        /** A failed batch halts release 0.5. It can be skipped only if it halts the current build too. */
-        void haltAndSkip() throws IOException, InterruptedException {
-            MemberProcess caller = members.get(0);
-            caller.request("fail-batch");
-            members.requestOfAll("await-halt");
-            caller.request("skip");
-            members.requestOfAll("await-running");
-            writeThrough(caller);
         }
 
         /** Restarts each member from a snapshot of its previous build, and from the log after that snapshot. */

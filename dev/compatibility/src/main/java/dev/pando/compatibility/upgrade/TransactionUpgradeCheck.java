@@ -20,11 +20,6 @@ import java.util.List;
  */
 public final class TransactionUpgradeCheck implements Check {
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.6");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(sandbox, release, current);
         String firstLevel = cluster.level();

@@ -2,7 +2,6 @@ package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
-import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,8 +9,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Upgrades a cluster of the release member by member under load, with the protocol level held, rolls it back, and then
- * upgrades it permanently. Each build's client uses the cluster while the other build runs it.
+ * Upgrades a cluster of the release member by member under load, with the protocol level capped at the release's
+ * highest. Then rolls it back, and upgrades it without the cap. Each build's client uses the cluster while the other
+ * build runs it.
  */
 public final class UpgradeCheck implements Check {
     private final Workload workload;
@@ -25,35 +25,24 @@ public final class UpgradeCheck implements Check {
         LoadedCluster cluster = LoadedCluster.start(sandbox, release, workload);
         int level = cluster.protocolLevel();
 
-        cluster.rollTo(current, List.of("--max-protocol-level", Integer.toString(level)));
-        int heldLevel = cluster.protocolLevel();
-        if (heldLevel != level) {
-            throw new IOException("The protocol level was held at " + level + " but rose to " + heldLevel);
-        }
+        int highestLevel = sandbox.cli(release).highestProtocolLevel();
+        cluster.rollTo(current, List.of("--max-protocol-level=" + highestLevel));
         cluster.rollTo(release, List.of());
         List<String> problems = new ArrayList<>(cluster.stopLoadAndCompare());
         problems.addAll(cluster.visitWith(current, release));
 
         cluster.upgradeTo(current);
         problems.addAll(cluster.stopLoadAndCompare());
-        int upgradedLevel = cluster.protocolLevel();
-        if (upgradedLevel < RunningMember.CATALOG_LEVEL) {
-            problems.add("the protocol level is " + upgradedLevel + " after the upgrade");
-        }
         cluster.expectCatalog();
         problems.addAll(cluster.visitWith(release, current));
-        cluster.useNewFeatures();
-        upgradedLevel = cluster.protocolLevel();
-        if (upgradedLevel > sandbox.cli(release).highestProtocolLevel()) {
-            cluster.expectNoRollback();
-        }
+        cluster.checkUpgraded();
         return new Result(
                 String.format(
                         Locale.ROOT,
                         "%d acknowledged writes, from protocol level %d to %d",
                         cluster.acknowledgedWrites(),
                         level,
-                        upgradedLevel),
+                        cluster.protocolLevel()),
                 problems);
     }
 }

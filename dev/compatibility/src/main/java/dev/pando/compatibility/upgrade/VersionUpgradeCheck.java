@@ -22,11 +22,6 @@ public final class VersionUpgradeCheck implements Check {
     private static final int MEMBERS = 3;
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.4");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         Rollout rollout = new Rollout(sandbox, sandbox.cli(release).highestProtocolLevel());
         for (int i = 0; i < MEMBERS; i++) {

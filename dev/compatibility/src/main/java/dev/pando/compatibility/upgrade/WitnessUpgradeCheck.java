@@ -21,11 +21,6 @@ public final class WitnessUpgradeCheck implements Check {
     private static final int FULL_MEMBERS = 2;
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isAtLeast("0.4");
-    }
-
-    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         return new Rollout(release, current, sandbox).run();
     }

@@ -1,6 +1,5 @@
 package dev.pando.compatibility.upgrade;
 
-import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.RunningMember;
 import java.io.IOException;
@@ -23,9 +22,6 @@ public interface Workload {
     /** Reads all writes from the own state of the client's member, in order. The load has stopped. */
     List<String> read(Client client) throws IOException, InterruptedException;
 
-    /** Whether the release can back up and restore this workload. */
-    boolean allowsBackup(Build release);
-
     /** The state machines that the catalog must list, as lines of "name kind state". */
     List<String> catalog();
 
@@ -38,11 +34,11 @@ public interface Workload {
     String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException;
 
     /** Uses the release's own features that raise the protocol level, before any member is upgraded. */
-    default void prepare(Build release, RunningMember leader) throws IOException, InterruptedException {}
+    default void prepare(RunningMember leader) throws IOException, InterruptedException {}
 
-    /** Checks that an upgraded leader allows only the release's features while its followers run the release. */
-    default void checkMixed(Build release, RunningMember leader) throws IOException, InterruptedException {}
+    /** Checks an upgraded leader while its followers run the release. */
+    default void checkMixed(RunningMember leader) throws IOException, InterruptedException {}
 
-    /** Checks new features after the upgrade, and how they appear to a client of the release. */
+    /** Checks how the upgraded cluster appears to a client of the release. */
     default void checkUpgraded(Client ofRelease) throws IOException, InterruptedException {}
 }

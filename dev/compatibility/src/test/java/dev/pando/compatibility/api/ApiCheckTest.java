@@ -3,18 +3,20 @@ package dev.pando.compatibility.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.compatibility.harness.Build;
-import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares two versions of a small module, which exports the package {@code api} but not {@code internal}. */
 class ApiCheckTest {
+    private static final Manual MANUAL = Manual.parse("Call `Api`.");
+
     @TempDir
     Path directory;
 
@@ -100,12 +102,27 @@ class ApiCheckTest {
         assertThat(problems(source.formatted("Old"), source.formatted("New"))).isEmpty();
     }
 
+    @Test
+    void ignoresATypeThatTheManualDoesNotShow() throws IOException {
+        Build release = build("Old", "public void removed() {}");
+        Manual manual = Manual.parse("The Api is named only in prose, and `Other` in code.");
+
+        assertThat(ApiCheck.run(release, build("New", ""), manual, List.of()).problems())
+                .containsExactly("the release's docs show no exported type");
+    }
+
+    @Test
+    void reportsOnlyTheBreaksThatAreNotAccepted() throws IOException {
+        Build release = build("Old", "public void accepted() {} public void other() {}");
+        List<Pattern> accepted = List.of(Pattern.compile("api.Api#accepted"));
+
+        assertThat(ApiCheck.run(release, build("New", ""), MANUAL, accepted).problems())
+                .containsExactly("api.Api#other(): METHOD_REMOVED");
+    }
+
     private List<String> problems(String released, String current) throws IOException {
-        try (Sandbox sandbox = new Sandbox(directory)) {
-            return new ApiCheck()
-                    .run(build("Old", released), build("New", current), sandbox)
-                    .problems();
-        }
+        return ApiCheck.run(build("Old", released), build("New", current), MANUAL, List.of())
+                .problems();
     }
 
     /** Builds a module with the given members of {@code api.Api}, and an internal class named after the build. */

@@ -1,7 +1,6 @@
-package dev.pando.compatibility.mistakes;
+package dev.pando.compatibility.storage;
 
 import static dev.pando.compatibility.harness.RunningMember.ANY_PORT;
-import static dev.pando.compatibility.harness.RunningMember.CATALOG_LEVEL;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
@@ -14,15 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Has the release add a map command to a raw log, and the current build bring that log back as a raw log. */
+/** Has release 0.1 add a map command to a raw log, and the current build bring that log back as a raw log. */
 public final class MixedLogCheck implements Check {
     private static final String FLAG = "--accept-mixed-log";
     private static final String MAP_VALUE = "value-in-the-command";
     private static final int APPENDS_PER_START = 10;
 
     @Override
-    public boolean appliesTo(Build release) {
-        return release.isFirstRelease();
+    public List<Build> select(List<Build> releases) {
+        return List.of(releases.getFirst());
     }
 
     @Override
@@ -38,7 +37,6 @@ public final class MixedLogCheck implements Check {
         member.expectRejectedResume(sandbox, current, List.of("--map", "map"), FLAG);
 
         member = restart(sandbox, current, member, "resume", FLAG);
-        awaitCatalog(member);
         append(member, acknowledged);
 
         member = restart(sandbox, current, member, "resume");
@@ -64,13 +62,6 @@ public final class MixedLogCheck implements Check {
             String payload = "entry-" + acknowledged.size();
             JsonNode appended = member.http().postJson("/log", "{\"payload\": \"" + payload + "\"}");
             acknowledged.add(appended.required("index") + " " + payload);
-        }
-    }
-
-    /** The level rises with an entry, so each new entry is awaited in turn. */
-    private static void awaitCatalog(RunningMember member) throws IOException, InterruptedException {
-        for (long index = 1; member.protocolLevel() < CATALOG_LEVEL; index++) {
-            member.http().get("/log?follow=true&limit=1&from=" + index);
         }
     }
 }
