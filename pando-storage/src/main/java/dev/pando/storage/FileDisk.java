@@ -69,6 +69,16 @@ public final class FileDisk implements Disk {
         return new FileDiskFile(path, writer, opensReadersOnDemand);
     }
 
+    /** Returns a disk that only reads, and that therefore works without write access. */
+    public static Disk readOnly() {
+        return new FileDiskForReading();
+    }
+
+    /** Returns whether a disk is the real file system: an instance of this class, or a {@link #readOnly} one. */
+    public static boolean isFileSystem(Disk disk) {
+        return disk instanceof FileDisk || disk instanceof FileDiskForReading;
+    }
+
     @Override
     public void createDirectories(Path directory) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();

@@ -11,16 +11,9 @@ import java.util.List;
  * A read-only {@link Disk} backed by the real file system. It opens files only for reading, so it also works on a
  * failing disk that was remounted read-only. Operations that would change anything throw
  * {@link ReadOnlyFileSystemException}.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
-public final class FileDiskForReading implements Disk {
+final class FileDiskForReading implements Disk {
     private final FileDisk files = new FileDisk();
-
-    /** Creates a disk over all files that this process can read. */
-    public FileDiskForReading() {}
 
     @Override
     public List<String> list(Path directory) throws IOException {

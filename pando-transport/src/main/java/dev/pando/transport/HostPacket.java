@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A client's request to a host as a whole, or the host's response. Each admin channel carries one request and its
  * response.
  *
- * @hidden Internal.
+ * @apiNote Extension point.
  * @since 0.2
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden

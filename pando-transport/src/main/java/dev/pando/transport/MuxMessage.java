@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * A message on a link: a connection to a host, which carries the connections of many Raft groups as numbered channels.
  * A transport carries these like any other packet.
  *
- * @hidden Internal.
+ * @apiNote Extension point.
  * @since 0.2
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden

@@ -2,7 +2,6 @@ package dev.pando.storage.files;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.FileDiskForReading;
 import dev.pando.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,8 +36,7 @@ public final class HostLayout {
 
     private static @Nullable Path hostOf(Disk disk, Path directory, String folder) throws IOException {
         Path host = hostAbove(disk, directory.normalize(), folder);
-        boolean isReal = disk instanceof FileDisk || disk instanceof FileDiskForReading;
-        if (host != null || !isReal) {
+        if (host != null || !FileDisk.isFileSystem(disk)) {
             return host;
         }
         // The path may be relative, or lead through a symbolic link.

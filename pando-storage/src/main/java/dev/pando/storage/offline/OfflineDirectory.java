@@ -4,7 +4,6 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.FileDiskForReading;
 import dev.pando.storage.Finding;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogVisitor;
@@ -58,7 +57,7 @@ public final class OfflineDirectory implements AutoCloseable {
      * @throws StorageException if the directory holds no member data, or its member has a custom log store
      */
     public static OfflineDirectory open(Path path) throws IOException {
-        return open(new FileDiskForReading(), path);
+        return open(FileDisk.readOnly(), path);
     }
 
     /** Like {@link #open(Path)}, on the given disk. */
@@ -194,7 +193,7 @@ public final class OfflineDirectory implements AutoCloseable {
      *     what to do. Nothing was changed
      */
     public static Repair repair(Path path, boolean isDryRun) throws IOException {
-        return repair(isDryRun ? new FileDiskForReading() : new FileDisk(), path, isDryRun);
+        return repair(isDryRun ? FileDisk.readOnly() : new FileDisk(), path, isDryRun);
     }
 
     /**

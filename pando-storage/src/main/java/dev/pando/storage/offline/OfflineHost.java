@@ -4,7 +4,6 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.FileDiskForReading;
 import dev.pando.storage.Finding;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
@@ -54,12 +53,12 @@ public final class OfflineHost {
 
     /** Returns whether a directory is a host's; false if it cannot be read. */
     public static boolean isHost(Path path) {
-        return HostDirectory.isHost(new FileDiskForReading(), path);
+        return HostDirectory.isHost(FileDisk.readOnly(), path);
     }
 
     /** Returns the data directories of a group on a host: none, one, or more while a replica is being replaced. */
     public static List<Path> replicasOf(Path path, String group) throws IOException {
-        return HostDirectory.replicasOf(new FileDiskForReading(), path, Objects.requireNonNull(group, "group"));
+        return HostDirectory.replicasOf(FileDisk.readOnly(), path, Objects.requireNonNull(group, "group"));
     }
 
     /**
@@ -68,7 +67,7 @@ public final class OfflineHost {
      * @since 0.4
      */
     public static List<Path> trashedReplicasOf(Path path, String group) throws IOException {
-        Disk disk = new FileDiskForReading();
+        Disk disk = FileDisk.readOnly();
         List<Path> directories = new ArrayList<>();
         for (Path entry : HostDirectory.replicasIn(disk, path.resolve(HostLayout.TRASH), group)) {
             if (DurableFiles.isDirectory(disk, entry)) { // a note's name could be that of another group's directory
@@ -85,7 +84,7 @@ public final class OfflineHost {
      */
     public static ClusterId clusterOf(Path replica) {
         try {
-            return DataDirectory.identityIn(new FileDiskForReading(), replica)
+            return DataDirectory.identityIn(FileDisk.readOnly(), replica)
                     .map(Identity::cluster)
                     .orElse(ClusterId.UNKNOWN);
         } catch (StorageException e) {
@@ -141,7 +140,7 @@ public final class OfflineHost {
      * @throws StorageException if the directory is not a host's
      */
     public static HostVerification verify(Path path) throws IOException {
-        return verify(new FileDiskForReading(), path);
+        return verify(FileDisk.readOnly(), path);
     }
 
     /** Like {@link #verify(Path)}, on the given disk. */
