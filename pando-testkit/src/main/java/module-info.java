@@ -8,7 +8,6 @@ module dev.pando.testkit {
 
     exports dev.pando.testkit;
     exports dev.pando.testkit.contract;
-    exports dev.pando.testkit.explore;
     exports dev.pando.testkit.inprocess;
     exports dev.pando.testkit.oracle;
     exports dev.pando.testkit.shrink;

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @apiNote Application API.
  * @since 0.1
  */
+@SuppressWarnings("exports") // applications read an entry through its methods, and not through its internal component
 public record Entry(LogEntry encoded) {
 
     /** The type of an entry. */

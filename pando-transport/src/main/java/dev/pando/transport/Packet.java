@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @apiNote Extension point.
  * @since 0.1
  */
+@SuppressWarnings("exports") // a transport only carries packets, so their content may have internal types
 public sealed interface Packet {
 
     // Envelopes

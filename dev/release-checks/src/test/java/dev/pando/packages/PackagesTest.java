@@ -5,19 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that every published module is listed, described and named. */
 final class PackagesTest {
     /** The modules that an application gets by depending on {@code pando}. */
     static final List<String> LIBRARY = List.of("pando", "pando-core", "pando-storage", "pando-transport");
+
+    private static final Pattern UNQUALIFIED_EXPORT = Pattern.compile("exports ([\\w.]+);");
+    private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
+    private static final Pattern TIER = Pattern.compile("@apiNote (Application API|Extension point)");
 
     @Test
     void bomListsEveryPublishedJar() {
@@ -57,6 +66,40 @@ final class PackagesTest {
                 .filter(Project::hasJar)
                 .forEach(project -> names.put(project.artifact(), name(project)));
         assertThat(names.values()).doesNotHaveDuplicates().allMatch(name -> name.matches("dev\\.pando(\\..+)?"));
+    }
+
+    /** A public type without an API tier is internal, and belongs in a package with a qualified export or none. */
+    @Test
+    void noInternalTypeIsExportedToApplications() throws IOException {
+        List<Path> exported = new ArrayList<>();
+        for (Project project : Project.published()) {
+            exported.addAll(exportedSources(project.folder().resolve("src/main/java")));
+        }
+        List<Path> internal = new ArrayList<>();
+        for (Path file : exported) {
+            String source = Files.readString(file);
+            if (PUBLIC_TYPE.matcher(source).find() && !TIER.matcher(source).find()) {
+                internal.add(file);
+            }
+        }
+        assertThat(exported).isNotEmpty();
+        assertThat(internal).isEmpty();
+    }
+
+    /** Returns the source files in the packages that a module exports without qualification. */
+    private static List<Path> exportedSources(Path root) throws IOException {
+        Path declaration = root.resolve("module-info.java");
+        if (!Files.exists(declaration)) {
+            return List.of();
+        }
+        List<Path> sources = new ArrayList<>();
+        Matcher export = UNQUALIFIED_EXPORT.matcher(Files.readString(declaration));
+        while (export.find()) {
+            try (Stream<Path> files = Files.list(root.resolve(export.group(1).replace('.', '/')))) {
+                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
+            }
+        }
+        return sources;
     }
 
     private static String name(Project project) {
