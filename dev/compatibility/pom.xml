@@ -60,11 +60,6 @@
       <artifactId>pando-micrometer</artifactId>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- These two only order the build: with the above and all dependencies, they are what the gate checks. -->
     <dependency>
       <groupId>dev.pando</groupId>

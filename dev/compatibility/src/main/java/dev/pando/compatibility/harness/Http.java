@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** Sends requests to one member's HTTP server. */
 public final class Http {
@@ -53,21 +52,6 @@ public final class Http {
         var response = await(request, client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream()));
         response.body().close();
         return response.statusCode();
-    }
-
-    /** Returns the data of the first server-sent event, or an empty string if the response has none. */
-    public String firstEvent(String path) throws IOException, InterruptedException {
-        HttpRequest request = request("GET", path, "", "Accept", "text/event-stream");
-        return await(
-                request,
-                client.sendAsync(request, HttpResponse.BodyHandlers.ofLines()).thenApplyAsync(response -> {
-                    try (Stream<String> lines = response.body()) {
-                        return lines.filter(line -> line.startsWith(EVENT_DATA))
-                                .map(line -> line.substring(EVENT_DATA.length()))
-                                .findFirst()
-                                .orElse("");
-                    }
-                }));
     }
 
     private HttpRequest request(String method, String path, String body, String... headers) {

@@ -32,16 +32,6 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
         return new RunningMember(process, data, announcement, http);
     }
 
-    /** Runs {@code command} like {@link #launch}; fails unless the member is rejected with the expected pattern. */
-    public static void expectRejection(
-            Sandbox sandbox, Build build, Path data, String listen, List<String> command, String expected)
-            throws IOException, InterruptedException {
-        Child process = spawn(sandbox, build, data, listen, command);
-        if (!Pattern.compile(expected).matcher(process.awaitFailure()).find()) {
-            throw new IOException(process.describe("failed without mentioning '" + expected + "'"));
-        }
-    }
-
     static Child spawn(Sandbox sandbox, Build build, Path data, String listen, List<String> command)
             throws IOException {
         List<String> arguments = new ArrayList<>(command);
@@ -56,23 +46,13 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
     /** Fails unless a build rejects this stopped member's data with the expected pattern, and changes none of it. */
     public void expectRejectedResume(Sandbox sandbox, Build build, List<String> options, String expected)
             throws IOException, InterruptedException {
-        expectRejectedResume(sandbox, build, data, address(), options, expected);
-    }
-
-    /** Like the method above, for any data directory. */
-    public static void expectRejectedResume(
-            Sandbox sandbox, Build build, Path data, String listen, List<String> options, String expected)
-            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("resume"));
         command.addAll(options);
-        expectRejectedData(sandbox, build, data, listen, command, expected);
-    }
-
-    static void expectRejectedData(
-            Sandbox sandbox, Build build, Path data, String listen, List<String> command, String expected)
-            throws IOException, InterruptedException {
         DirectoryContent before = DirectoryContent.read(data);
-        expectRejection(sandbox, build, data, listen, command, expected);
+        Child rejected = spawn(sandbox, build, data, address(), command);
+        if (!Pattern.compile(expected).matcher(rejected.awaitFailure()).find()) {
+            throw new IOException(rejected.describe("failed without mentioning '" + expected + "'"));
+        }
         List<Path> changed = before.differences(DirectoryContent.read(data));
         if (!changed.isEmpty()) {
             throw new IOException("Build " + build.name() + " rejected " + data + " but changed " + changed);

@@ -3,10 +3,7 @@ package dev.pando.compatibility.programs;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.http.HttpServer;
-import dev.pando.micrometer.PandoMetrics;
 import dev.pando.service.Service;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -29,11 +26,8 @@ public final class TicketMember {
     }
 
     private static HttpServer serveHttp(Member member) {
-        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        new PandoMetrics(member).bindTo(registry);
         return HttpServer.options()
                 .services(TicketService.ALL.toArray(Service[]::new))
-                .metrics(registry::scrape)
                 .timeout(StoredData.TIMEOUT)
                 .start(member, StoredData.LISTEN);
     }
@@ -43,11 +37,6 @@ public final class TicketMember {
             case "http" -> List.of(server.uri().toString());
             case "await-ready" -> {
                 member.awaitReady(StoredData.TIMEOUT);
-                yield List.of();
-            }
-            case "await-failure" -> {
-                StoredData.await(
-                        "a failing deadline", () -> !member.status().failures().isEmpty());
                 yield List.of();
             }
             default -> new TicketCaller(service -> service.of(member)).respond(request);
