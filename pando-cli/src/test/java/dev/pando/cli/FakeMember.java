@@ -10,6 +10,7 @@ import dev.pando.Term;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -32,6 +33,7 @@ final class FakeMember {
             case "status" -> status;
             case "clusterStatus" -> CompletableFuture.completedFuture(status);
             case "readiness" -> Readiness.READY;
+            case "usage", "storeMetrics" -> Map.of();
             case "group", "options" -> Optional.empty();
             case "onEvent", "onTerm", "onRoster" -> (Member.Subscription) () -> {};
             case "closed" -> closed;
