@@ -46,14 +46,6 @@ public final class Http {
         return Json.parse(successfulBody(send("POST", path, body, "Content-Type", "application/json")));
     }
 
-    /** Returns the status of a GET request without reading the body, which may be endless. */
-    public int status(String path) throws IOException, InterruptedException {
-        HttpRequest request = request("GET", path, "");
-        var response = await(request, client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream()));
-        response.body().close();
-        return response.statusCode();
-    }
-
     private HttpRequest request(String method, String path, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(server.resolve(path))
                 .method(
