@@ -31,7 +31,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <excludePackageNames>dev.pando.core.encoding:dev.pando.core.feature</excludePackageNames>
+              <excludePackageNames>dev.pando.core,dev.pando.core.configuration,dev.pando.core.encoding,dev.pando.core.entry,dev.pando.core.feature,dev.pando.core.message</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>

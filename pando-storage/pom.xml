@@ -125,7 +125,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <excludePackageNames>dev.pando.storage.access,dev.pando.storage.ancestry,dev.pando.storage.directory,dev.pando.storage.host,dev.pando.storage.journal,dev.pando.storage.offline,dev.pando.storage.permissions,dev.pando.storage.snapshot</excludePackageNames>
+              <excludePackageNames>dev.pando.storage.access,dev.pando.storage.ancestry,dev.pando.storage.directory,dev.pando.storage.host,dev.pando.storage.journal,dev.pando.storage.offline,dev.pando.storage.permissions,dev.pando.storage.snapshot,dev.pando.storage.store</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>

@@ -102,7 +102,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <excludePackageNames>dev.pando.transport.codec,dev.pando.transport.tcp,dev.pando.transport.tls</excludePackageNames>
+              <excludePackageNames>dev.pando.transport.codec,dev.pando.transport.retry,dev.pando.transport.tcp,dev.pando.transport.tls</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>

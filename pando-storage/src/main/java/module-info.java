@@ -6,8 +6,20 @@ module dev.pando.storage {
     requires org.slf4j;
 
     exports dev.pando.storage;
-    exports dev.pando.storage.directory;
-    exports dev.pando.storage.offline;
+    exports dev.pando.storage.directory to
+            dev.pando,
+            dev.pando.jdbc,
+            dev.pando.spring.boot,
+            dev.pando.testkit;
+    exports dev.pando.storage.offline to
+            dev.pando,
+            dev.pando.jdbc,
+            dev.pando.testkit;
+    exports dev.pando.storage.store to
+            dev.pando,
+            dev.pando.jdbc,
+            dev.pando.spring.boot,
+            dev.pando.testkit;
     exports dev.pando.storage.access to
             dev.pando;
     exports dev.pando.storage.ancestry to

@@ -7,7 +7,15 @@ module dev.pando.transport {
 
     exports dev.pando.transport;
     exports dev.pando.transport.spi;
-    exports dev.pando.transport.tcp;
+    exports dev.pando.transport.retry to
+            dev.pando,
+            dev.pando.jdbc,
+            dev.pando.testkit;
+    exports dev.pando.transport.tcp to
+            dev.pando,
+            dev.pando.http,
+            dev.pando.jdbc,
+            dev.pando.testkit;
     exports dev.pando.transport.codec to
             dev.pando,
             dev.pando.testkit;

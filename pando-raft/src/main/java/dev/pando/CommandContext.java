@@ -1,6 +1,6 @@
 package dev.pando;
 
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import java.util.random.RandomGenerator;
 
 /**

@@ -1,7 +1,7 @@
 package dev.pando;
 
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.CatalogLimits;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.CatalogLimits;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.argument.OptionDefaults;
 import dev.pando.internal.format.OperatorEntries;

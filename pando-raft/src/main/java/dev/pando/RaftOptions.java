@@ -3,9 +3,9 @@ package dev.pando;
 import static dev.pando.OptionValues.require;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.runtime.LocalHost;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.PeerList;

@@ -150,8 +150,10 @@ final class ArchitectureTest {
                 .resideInAnyPackage(
                         "dev.pando.host.mux",
                         "dev.pando.internal..",
+                        "dev.pando.core.configuration",
                         "dev.pando.core.membership",
                         "dev.pando.transport",
+                        "dev.pando.transport.retry",
                         "dev.pando.transport.spi",
                         "dev.pando.transport.codec",
                         "java.lang..",

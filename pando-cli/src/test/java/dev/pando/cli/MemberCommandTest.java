@@ -13,7 +13,7 @@ import dev.pando.RemovedException;
 import dev.pando.StartException;
 import dev.pando.StorageFailedException;
 import dev.pando.cli.output.Json;
-import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.store.CorruptLogException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.pando.core;
 
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 
 /**
  * Advances the leader's commit index (§3.6.2). An entry of the leader's own term is committed once it is durable on a

@@ -1,9 +1,9 @@
 package dev.pando.core;
 
 import dev.pando.core.Outcome.Reason;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package dev.pando.core;
 
 import dev.pando.core.StoredLog.ConfigurationAt;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package dev.pando.core;
 
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.CatalogLimits;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.CatalogLimits;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;

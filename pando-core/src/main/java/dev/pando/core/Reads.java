@@ -2,8 +2,8 @@ package dev.pando.core;
 
 import dev.pando.core.LeaderState.ReadBatch;
 import dev.pando.core.Outcome.Reason;
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.pando.core;
 
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.message.Message;
 import dev.pando.core.message.Message.AppendRequest;
 import dev.pando.core.message.Message.AppendResponse;

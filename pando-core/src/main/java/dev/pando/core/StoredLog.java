@@ -1,6 +1,6 @@
 package dev.pando.core;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import java.util.List;
 
 /**

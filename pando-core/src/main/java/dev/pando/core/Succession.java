@@ -1,8 +1,8 @@
 package dev.pando.core;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message.VoteRequest;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.pando.core;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import java.util.List;

@@ -3,8 +3,6 @@
  * {@link dev.pando.core.Ready}. Its stateful classes are confined to the event loop that owns their
  * {@link dev.pando.core.RaftCore}. Section numbers (§) and figures refer to Diego Ongaro's dissertation, <i>Consensus:
  * Bridging Theory and Practice</i>.
- *
- * <p>This package is internal, although it is exported.
  */
 @NullMarked
 package dev.pando.core;

@@ -85,7 +85,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule subPackagesDoNotDependOnTheCore = noClasses()
             .that()
-            .resideInAnyPackage("dev.pando.core.entry", "dev.pando.core.membership", "dev.pando.core.message")
+            .resideOutsideOfPackage("dev.pando.core")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("dev.pando.core");

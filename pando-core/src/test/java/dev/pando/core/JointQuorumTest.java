@@ -15,8 +15,8 @@ import static dev.pando.core.Fixture.voters;
 import static dev.pando.core.Fixture.withReplicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
 import org.junit.jupiter.api.Test;

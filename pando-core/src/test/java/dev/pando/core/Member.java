@@ -12,9 +12,9 @@ import static dev.pando.core.Fixture.stored;
 import static dev.pando.core.Fixture.voted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;

@@ -460,7 +460,7 @@ class ReplicationPaperTest {
         }
     }
 
-    static LogEntry[] entries(dev.pando.core.membership.Configuration configuration, long... terms) {
+    static LogEntry[] entries(dev.pando.core.configuration.Configuration configuration, long... terms) {
         return new ArrayList<>(Member.log(configuration, LongStream.of(terms).toArray())).toArray(new LogEntry[0]);
     }
 }

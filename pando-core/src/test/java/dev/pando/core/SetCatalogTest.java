@@ -15,9 +15,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.StoredLog.ConfigurationAt;
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import java.util.List;

@@ -31,9 +31,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Nested;

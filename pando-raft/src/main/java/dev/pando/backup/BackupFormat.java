@@ -2,10 +2,10 @@ package dev.pando.backup;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

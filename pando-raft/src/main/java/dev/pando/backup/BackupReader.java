@@ -1,14 +1,14 @@
 package dev.pando.backup;
 
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.UnknownEntryException;
-import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.Failures;
 import dev.pando.storage.FileDisk;
 import java.io.BufferedInputStream;

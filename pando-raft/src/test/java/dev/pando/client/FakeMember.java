@@ -1,9 +1,9 @@
 package dev.pando.client;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;

@@ -7,7 +7,7 @@ import dev.pando.AccessStatus;
 import dev.pando.MachinesStatus;
 import dev.pando.SampleVitals;
 import dev.pando.Status;
-import dev.pando.core.membership.CatalogLimits;
+import dev.pando.core.configuration.CatalogLimits;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.snapshot.Runs;

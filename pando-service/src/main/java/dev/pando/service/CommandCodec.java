@@ -1,8 +1,8 @@
 package dev.pando.service;
 
 import dev.pando.AccessRole;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.tools.AgendaRequests;

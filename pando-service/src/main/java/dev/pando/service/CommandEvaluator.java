@@ -3,7 +3,7 @@ package dev.pando.service;
 import dev.pando.CommandRejectedException;
 import dev.pando.HandlerFailedException;
 import dev.pando.NotDoneException;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.CommandCodec.Keyed;

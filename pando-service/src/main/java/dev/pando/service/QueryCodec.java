@@ -1,7 +1,7 @@
 package dev.pando.service;
 
 import dev.pando.Codec;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
 import dev.pando.service.tools.Frame;

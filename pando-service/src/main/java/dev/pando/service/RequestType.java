@@ -3,7 +3,7 @@ package dev.pando.service;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.AccessRole;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.tools.JsonService;

@@ -3,7 +3,7 @@ package dev.pando.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.CommandContext;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.store.EffectStore;
 import java.util.Comparator;

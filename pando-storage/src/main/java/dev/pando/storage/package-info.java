@@ -1,9 +1,4 @@
-/**
- * The storage interfaces, and their implementation on the real file system.
- *
- * <p>{@link dev.pando.storage.CustomLogStore}, {@link dev.pando.storage.Disk} and the types in their signatures are
- * extension points. Everything else in this package is internal to Pando, although it is exported.
- */
+/** The extension points of storage, {@link CustomLogStore} and {@link Disk}, and the disk on the real file system. */
 @NullMarked
 package dev.pando.storage;
 

@@ -110,6 +110,7 @@ class ArchitectureTest {
                     "dev.pando.storage.directory",
                     "dev.pando.storage.files",
                     "dev.pando.storage.internal",
+                    "dev.pando.storage.store",
                     WAL + "..",
                     SNAPSHOT + "..")
             .should()

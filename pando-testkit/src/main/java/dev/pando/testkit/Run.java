@@ -6,7 +6,7 @@ import dev.pando.RaftOptions;
 import dev.pando.Status;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.storage.LogOptions;
+import dev.pando.storage.store.LogOptions;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;

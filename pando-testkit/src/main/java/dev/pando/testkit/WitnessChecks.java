@@ -2,7 +2,7 @@ package dev.pando.testkit;
 
 import dev.pando.Member;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.SnapshotStore.Snapshot;
+import dev.pando.storage.store.SnapshotStore.Snapshot;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;

@@ -2,7 +2,7 @@ package dev.pando.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.testkit.shrink.Replay;
+import dev.pando.testkit.replay.Replay;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

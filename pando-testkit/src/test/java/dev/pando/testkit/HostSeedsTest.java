@@ -3,7 +3,7 @@ package dev.pando.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.pando.testkit.shrink.Replay;
+import dev.pando.testkit.replay.Replay;
 import dev.pando.testkit.trace.TraceText;
 import java.time.Duration;
 import java.util.List;

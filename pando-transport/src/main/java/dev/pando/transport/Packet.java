@@ -1,9 +1,9 @@
 package dev.pando.transport;
 
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;

@@ -1,6 +1,6 @@
 package dev.pando.transport;
 
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

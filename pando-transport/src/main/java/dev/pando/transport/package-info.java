@@ -3,7 +3,7 @@
  *
  * <p>Applications use {@link TlsOptions}. {@link Transport} is an extension point, together with the types that it
  * uses: {@link Connection}, {@link ConnectionHandler}, {@link Hello}, {@link Verdict} and {@link Packet}, and
- * {@link Address}. The other types are internal, although the package is exported.
+ * {@link Address}.
  */
 @NullMarked
 package dev.pando.transport;

@@ -10,7 +10,7 @@ import dev.pando.fuzz.Allocation;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.SnapshotCodec;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -142,7 +142,7 @@ final class ElectionMutants {
                     "s17-an-election-needs-one-vote-less",
                     "Half of the voters elect a leader, and keep one.",
                     CORE.edit(
-                            "membership/Quorum",
+                            "configuration/Quorum",
                             "return count > voters.size() / 2;",
                             "return count >= (voters.size() + 1) / 2;")),
             Mutant.of(

@@ -10,7 +10,7 @@ final class JointQuorumMutants {
     /** Source text for the outgoing half of the current configuration, or for all of it if it is not joint. */
     private static final String OLD_HALF = """
             (state.configuration().isJoint()
-                    ? dev.pando.core.membership.Configuration.of(
+                    ? dev.pando.core.configuration.Configuration.of(
                             state.configuration().outgoing().toArray(new dev.pando.core.membership.Server[0]))
                     : state.configuration())
             """;

@@ -29,7 +29,7 @@ final class MembershipMutants {
                     "s2-joint-entries-are-committed-by-the-new-half",
                     "In joint consensus an entry is committed when a majority of C_new has it.",
                     CORE.edit(
-                            "membership/Quorum",
+                            "configuration/Quorum",
                             "return configuration.isJoint() ? Math.min(agreed, majorityReached(configuration.outgoing(), reached)) : agreed;",
                             "return agreed;")),
             Mutant.of(

@@ -93,7 +93,7 @@ final class ReplicationMutants {
             Mutant.of(
                     "s17-half-of-the-voters-commit",
                     "Where the number of voters is even, half of them commit and confirm reads.",
-                    CORE.edit("membership/Quorum", "return sorted[(size - 1) / 2];", "return sorted[size / 2];")),
+                    CORE.edit("configuration/Quorum", "return sorted[(size - 1) / 2];", "return sorted[size / 2];")),
             Mutant.of(
                     "s18-cut-leaves-the-term-behind",
                     "Truncating at a term's first entry leaves that term recorded for the index.",

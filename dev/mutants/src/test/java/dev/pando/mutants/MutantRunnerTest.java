@@ -20,14 +20,14 @@ class MutantRunnerTest {
 
     @Test
     void noOpMutantSurvives() throws IOException, InterruptedException {
-        assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorum", MEDIAN, MEDIAN))
+        assertThat(outcomeOf(SourceModule.CORE.edit("configuration/Quorum", MEDIAN, MEDIAN))
                         .state())
                 .isEqualTo(Outcome.State.SURVIVED);
     }
 
     @Test
     void mutantOfMissingTextOrFileIsReportedAsOutdated() throws IOException, InterruptedException {
-        assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorum", "return sorted[size];", MEDIAN))
+        assertThat(outcomeOf(SourceModule.CORE.edit("configuration/Quorum", "return sorted[size];", MEDIAN))
                         .state())
                 .isEqualTo(Outcome.State.APPLIES_NO_MORE);
         assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorums", MEDIAN, MEDIAN))
@@ -37,7 +37,7 @@ class MutantRunnerTest {
 
     @Test
     void mutantWithASyntaxErrorIsReportedAsNotCompiling() throws IOException, InterruptedException {
-        assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorum", MEDIAN, "return sorted[;"))
+        assertThat(outcomeOf(SourceModule.CORE.edit("configuration/Quorum", MEDIAN, "return sorted[;"))
                         .state())
                 .isEqualTo(Outcome.State.DOES_NOT_COMPILE);
     }
@@ -69,7 +69,9 @@ class MutantRunnerTest {
     @Test
     void lastCatchOnlyRunsNoCheckForAnUnrecordedMutant() throws IOException, InterruptedException {
         Mutant mutant = Mutant.of(
-                "not-recorded", "Nothing commits.", SourceModule.CORE.edit("membership/Quorum", MEDIAN, "return 0;"));
+                "not-recorded",
+                "Nothing commits.",
+                SourceModule.CORE.edit("configuration/Quorum", MEDIAN, "return 0;"));
         try (MutantRunner runner = runner(LAST_CATCH_ONLY)) {
             assertThat(runner.run(mutant)).isEqualTo(new Outcome(mutant, Outcome.State.SURVIVED, Map.of(), ""));
         }

@@ -5,7 +5,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.cli.support.Recipe;
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.offline.HostRecovery;
 import dev.pando.runtime.offline.LocalRecovery;

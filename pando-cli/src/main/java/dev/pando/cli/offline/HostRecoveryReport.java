@@ -7,7 +7,7 @@ import dev.pando.Recovery.Recovered;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.ErrorReport;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.runtime.offline.HostRecovery;
 import dev.pando.runtime.offline.HostRecovery.Action;
 import dev.pando.runtime.offline.LocalRecovery;

@@ -9,7 +9,7 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StorageFailedException;
 import dev.pando.internal.FailureCause;
-import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.store.CorruptLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,7 +1,5 @@
 /**
  * Log entries and their encoding, which is the same on disk and on the wire.
- *
- * <p>This package is internal, although it is exported.
  */
 @NullMarked
 package dev.pando.core.entry;

@@ -1,9 +1,4 @@
-/**
- * Cluster membership: member ids, configurations and quorums.
- *
- * <p>Applications use {@link MemberId}, {@link ClusterId}, {@link Reconfiguration}, {@link Change} and {@link Server}.
- * The other types are internal, although the package is exported.
- */
+/** Cluster membership: the ids of members and clusters, and the changes that an application may request. */
 @NullMarked
 package dev.pando.core.membership;
 

@@ -2,7 +2,7 @@ package dev.pando.jdbc.simulation;
 
 import dev.pando.Consistency;
 import dev.pando.RaftOptions;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.jdbc.internal.connection.Database;
 import dev.pando.jdbc.internal.store.DriverProvider;

@@ -1,7 +1,7 @@
 package dev.pando.lab.sim;
 
 import dev.pando.testkit.SimulationResult;
-import dev.pando.testkit.shrink.FaultNames;
+import dev.pando.testkit.replay.FaultNames;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.SortedMap;

@@ -3,7 +3,7 @@ package dev.pando.lab.sim;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
 import dev.pando.testkit.Violation;
-import dev.pando.testkit.shrink.Replay;
+import dev.pando.testkit.replay.Replay;
 import dev.pando.testkit.trace.TraceHeader;
 import dev.pando.testkit.trace.TraceHtml;
 import dev.pando.testkit.trace.TraceRecorder;

@@ -2,7 +2,7 @@ package dev.pando.lab.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.StorageFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

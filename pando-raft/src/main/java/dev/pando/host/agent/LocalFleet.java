@@ -2,8 +2,8 @@ package dev.pando.host.agent;
 
 import dev.pando.Fleet;
 import dev.pando.NoLeaderException;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.host.fleet.metadata.Lineage;
 import dev.pando.host.fleet.metadata.Metadata;
 import dev.pando.host.fleet.metadata.MetadataGroup;

@@ -8,7 +8,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
 import dev.pando.access.HostCaller;
 import dev.pando.core.membership.Descent;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.host.agent.FleetAgent;
 import dev.pando.host.fleet.metadata.MetadataGroup;
 import dev.pando.host.fleet.metadata.RecordCodec;

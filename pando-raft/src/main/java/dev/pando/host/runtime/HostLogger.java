@@ -4,7 +4,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LogWriter;
 import dev.pando.runtime.env.ReplicaLogLimiter;
-import dev.pando.storage.Notices;
+import dev.pando.storage.store.Notices;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package dev.pando.host.runtime;
 import dev.pando.internal.FailureCause;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.StorageFullException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.pando.internal.evolution;
 
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.format.MachineIds;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.pando.internal.evolution;
 
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.format.Checksums;
 import java.util.List;

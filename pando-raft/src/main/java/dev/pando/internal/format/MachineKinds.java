@@ -1,7 +1,7 @@
 package dev.pando.internal.format;
 
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.ProtocolLevel;
 import java.util.Set;
 import java.util.stream.Stream;
 

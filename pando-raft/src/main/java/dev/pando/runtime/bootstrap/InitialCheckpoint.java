@@ -7,7 +7,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.node.ConnectionAcceptor;
 import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.statemachine.StateMachineRunner;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -4,8 +4,8 @@ import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.internal.FailureCause;
 import dev.pando.runtime.repair.StartupRepair;
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.UnknownFormatException;
 
 /** How a failed start ends, both for a single member and for a host's replica. Stateless. */
 public final class LaunchFailures {

@@ -1,7 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
 import dev.pando.core.StoredLog;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.runtime.context.NodeResources;

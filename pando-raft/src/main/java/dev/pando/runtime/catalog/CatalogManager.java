@@ -2,10 +2,10 @@ package dev.pando.runtime.catalog;
 
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;

@@ -5,10 +5,10 @@ import static dev.pando.runtime.context.Rejections.invalid;
 
 import dev.pando.Codec;
 import dev.pando.MachineType;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.LongMap;

@@ -3,7 +3,7 @@ package dev.pando.runtime.catalog;
 import static dev.pando.runtime.context.Rejections.busy;
 import static dev.pando.runtime.context.Rejections.invalid;
 
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.service.Evaluation;

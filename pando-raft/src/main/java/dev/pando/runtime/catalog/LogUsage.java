@@ -4,7 +4,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachinesLookup;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.store.SnapshotStore;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 

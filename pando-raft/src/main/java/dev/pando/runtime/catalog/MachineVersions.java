@@ -3,7 +3,7 @@ package dev.pando.runtime.catalog;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.evolution.CommandRandom;

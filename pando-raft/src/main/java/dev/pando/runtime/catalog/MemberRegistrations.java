@@ -1,6 +1,6 @@
 package dev.pando.runtime.catalog;
 
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.format.MachineIds;

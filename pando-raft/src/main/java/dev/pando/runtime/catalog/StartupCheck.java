@@ -1,8 +1,9 @@
 package dev.pando.runtime.catalog;
 
+import dev.pando.RaftOptions;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;

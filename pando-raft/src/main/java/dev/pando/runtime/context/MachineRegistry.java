@@ -3,7 +3,7 @@ package dev.pando.runtime.context;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.internal.service.CommandRewriter;

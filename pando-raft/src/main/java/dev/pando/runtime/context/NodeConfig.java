@@ -1,7 +1,7 @@
 package dev.pando.runtime.context;
 
 import dev.pando.core.CoreOptions;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.format.MachineKinds;
 import dev.pando.runtime.env.Environment;

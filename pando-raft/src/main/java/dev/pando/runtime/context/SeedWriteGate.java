@@ -2,7 +2,7 @@ package dev.pando.runtime.context;
 
 import dev.pando.core.StoredLog;
 import dev.pando.core.StoredLog.ConfigurationAt;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Packet.Refusal;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.divergence;
 
 import dev.pando.MemberEvent;
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.format.MachineIds;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import java.util.Set;
 import java.util.function.Predicate;
 

@@ -1,6 +1,6 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.LogThrottle;

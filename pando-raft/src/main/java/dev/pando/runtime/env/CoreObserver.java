@@ -7,7 +7,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.util.List;
 
 /**

@@ -2,14 +2,14 @@ package dev.pando.runtime.env;
 
 import dev.pando.access.AccessControl;
 import dev.pando.core.CoreOptions;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
 import dev.pando.storage.journal.DeferredSync;
 import dev.pando.storage.journal.JournalEvent;
 import dev.pando.storage.journal.JournalOptions;
+import dev.pando.storage.store.LogOptions;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.env;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.Notices;
+import dev.pando.storage.store.Notices;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

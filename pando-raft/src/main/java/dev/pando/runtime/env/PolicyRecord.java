@@ -5,8 +5,8 @@ import dev.pando.StartException;
 import dev.pando.access.AccessControl;
 import dev.pando.backup.BackupReader;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.access.PolicyMarker;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,7 +1,7 @@
 package dev.pando.runtime.env;
 
 import dev.pando.AccessStatus;
-import dev.pando.storage.Notices;
+import dev.pando.storage.store.Notices;
 
 /**
  * A server without an access policy gives every client all rights, and clients fail over to it by themselves. A server

@@ -3,7 +3,7 @@ package dev.pando.runtime.env;
 import dev.pando.InvalidDataException;
 import dev.pando.core.RaftCore;
 import dev.pando.core.StoredLog;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.FailureCause;

@@ -11,7 +11,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.log.EntryDispatcher;
-import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.store.CorruptLogException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

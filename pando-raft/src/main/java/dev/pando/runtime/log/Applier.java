@@ -3,7 +3,7 @@ package dev.pando.runtime.log;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.ReadFailureHandler;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.io.IOException;
 import java.util.List;
 

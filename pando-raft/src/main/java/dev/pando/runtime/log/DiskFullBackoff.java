@@ -1,6 +1,6 @@
 package dev.pando.runtime.log;
 
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.StorageFullException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,9 +2,9 @@ package dev.pando.runtime.membership;
 
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.evolution.CommandRandom;
 import dev.pando.runtime.context.MachineRegistry;

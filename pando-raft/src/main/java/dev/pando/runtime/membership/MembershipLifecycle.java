@@ -4,7 +4,7 @@ import dev.pando.JoinException;
 import dev.pando.RaftException;
 import dev.pando.Readiness;
 import dev.pando.RemovedException;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.internal.Failures;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.append.MemberSession;

@@ -3,7 +3,7 @@ package dev.pando.runtime.metrics;
 import dev.pando.MemberEvent;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.StorageFullException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.pando.runtime.metrics;
 
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import java.util.ArrayList;

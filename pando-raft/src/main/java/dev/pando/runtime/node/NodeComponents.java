@@ -68,7 +68,7 @@ import dev.pando.runtime.statemachine.cleanup.RestartCleanup;
 import dev.pando.runtime.statemachine.cleanup.SessionCleanup;
 import dev.pando.runtime.statemachine.snapshot.SnapshotTurns;
 import dev.pando.status.PeerReport;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.transport.Packet;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

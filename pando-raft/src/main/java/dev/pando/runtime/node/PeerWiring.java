@@ -11,11 +11,11 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.Redial;
 import dev.pando.status.PeerReport;
-import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.retry.Backoff;
 import java.util.Collection;
 import java.util.Objects;
 

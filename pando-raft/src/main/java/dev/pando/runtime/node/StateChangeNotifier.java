@@ -1,7 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.core.RaftCore;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;

@@ -1,10 +1,10 @@
 package dev.pando.runtime.offline;
 
 import dev.pando.core.StoredLog;
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.internal.format.MachineIds;
-import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.store.LogStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

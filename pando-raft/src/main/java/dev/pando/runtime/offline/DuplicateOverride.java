@@ -6,11 +6,11 @@ import dev.pando.internal.call.Interrupts;
 import dev.pando.runtime.env.NodeOptions;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
 import dev.pando.storage.ancestry.Quarantine;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.offline.ReplayedDirectory;
+import dev.pando.storage.store.LogOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,6 +1,6 @@
 package dev.pando.runtime.offline;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.Server;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package dev.pando.runtime.offline;
 
 import dev.pando.runtime.context.NodeConfig;
-import dev.pando.storage.LogRepair;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.LostVoteException;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;
+import dev.pando.storage.store.LogRepair;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.LostVoteException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

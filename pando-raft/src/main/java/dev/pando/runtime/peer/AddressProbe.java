@@ -1,9 +1,9 @@
 package dev.pando.runtime.peer;
 
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ProbeConnection;
 import dev.pando.transport.Connection;

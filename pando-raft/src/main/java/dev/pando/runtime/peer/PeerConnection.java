@@ -1,18 +1,18 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.retry.Backoff;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.peer;
 
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;

@@ -1,6 +1,6 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.transport.Backoff;
+import dev.pando.transport.retry.Backoff;
 import java.time.Duration;
 import java.util.SplittableRandom;
 

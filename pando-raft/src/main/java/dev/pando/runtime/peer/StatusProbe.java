@@ -1,8 +1,8 @@
 package dev.pando.runtime.peer;
 
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ProbeConnection;
 import dev.pando.runtime.context.NodeConfig;

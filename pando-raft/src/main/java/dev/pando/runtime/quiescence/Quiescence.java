@@ -2,8 +2,8 @@ package dev.pando.runtime.quiescence;
 
 import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.message.Message;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;

@@ -5,7 +5,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.PeerDialer;
-import dev.pando.storage.LiveRepair;
+import dev.pando.storage.store.LiveRepair;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;

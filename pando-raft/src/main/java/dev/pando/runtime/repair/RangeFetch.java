@@ -1,16 +1,16 @@
 package dev.pando.runtime.repair;
 
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.snapshot.SnapshotReceiver;
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.LogRepair;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogRepair;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;

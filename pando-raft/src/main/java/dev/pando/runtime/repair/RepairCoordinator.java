@@ -8,7 +8,7 @@ import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.snapshot.SnapshotListener;
 import dev.pando.runtime.statemachine.StateMachineRunner;
-import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.store.CorruptLogException;
 import java.io.IOException;
 
 /**

@@ -1,7 +1,7 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;

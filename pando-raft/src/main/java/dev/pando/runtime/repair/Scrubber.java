@@ -7,8 +7,8 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.metrics.NodeMonitor;
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.Scrub;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Scrub;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.peer.LoopHandlers;
-import dev.pando.storage.LogRepair;
+import dev.pando.storage.store.LogRepair;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.transport.Connection;

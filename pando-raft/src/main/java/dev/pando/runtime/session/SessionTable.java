@@ -1,10 +1,10 @@
 package dev.pando.runtime.session;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.LongMap;
 import java.nio.ByteBuffer;

@@ -2,15 +2,15 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.session.SessionTable;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;

@@ -8,7 +8,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Rejections;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;

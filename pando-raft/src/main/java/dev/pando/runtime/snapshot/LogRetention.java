@@ -9,7 +9,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.Applier;
 import dev.pando.runtime.metrics.NodeMonitor;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

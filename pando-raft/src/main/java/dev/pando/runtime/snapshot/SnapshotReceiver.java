@@ -1,7 +1,7 @@
 package dev.pando.runtime.snapshot;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.store.SnapshotStore;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.Objects;

@@ -2,9 +2,9 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.MachinesStatus;
 import dev.pando.RegisteredMachine;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.internal.format.MachineState;
 import dev.pando.runtime.statemachine.halt.Halt;
 import dev.pando.runtime.statemachine.instance.HostedMachine;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.runtime.ManualLoop;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.internal.limit.SharedBudget;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.BudgetShare;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

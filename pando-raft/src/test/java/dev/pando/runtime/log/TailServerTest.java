@@ -7,7 +7,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.BudgetShare;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.lang.reflect.InvocationHandler;

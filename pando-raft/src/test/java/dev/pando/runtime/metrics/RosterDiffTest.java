@@ -2,7 +2,7 @@ package dev.pando.runtime.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.pando.runtime.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.transport.Backoff;
+import dev.pando.transport.retry.Backoff;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

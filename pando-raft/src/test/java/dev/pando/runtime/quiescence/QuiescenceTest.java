@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.Event;
 import dev.pando.core.Role;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;

@@ -3,7 +3,7 @@ package dev.pando.runtime.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.StoredLog.ConfigurationAt;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.transport.Packet;

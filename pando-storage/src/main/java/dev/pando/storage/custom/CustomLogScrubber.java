@@ -2,10 +2,10 @@ package dev.pando.storage.custom;
 
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.Scrub;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.snapshot.SnapshotScrub;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.Scrub;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,9 @@ package dev.pando.storage.custom;
 import dev.pando.core.HardState;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.internal.Remedies;
+import dev.pando.storage.store.UnknownFormatException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 

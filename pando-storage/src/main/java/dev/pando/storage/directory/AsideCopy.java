@@ -5,12 +5,12 @@ import static dev.pando.storage.directory.DirectoryContents.IDENTITY;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
-import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.access.PolicyMarker;
 import dev.pando.storage.custom.CustomLogOpener;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.snapshot.format.SnapshotNames;
+import dev.pando.storage.store.LogOptions;
 import dev.pando.storage.wal.format.SegmentNames;
 import dev.pando.storage.wal.segment.LogDirectory;
 import java.io.IOException;

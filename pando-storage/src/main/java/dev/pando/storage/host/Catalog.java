@@ -1,9 +1,9 @@
 package dev.pando.storage.host;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.DurableFiles;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

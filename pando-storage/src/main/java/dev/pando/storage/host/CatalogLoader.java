@@ -2,10 +2,10 @@ package dev.pando.storage.host;
 
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.pando.storage.host;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

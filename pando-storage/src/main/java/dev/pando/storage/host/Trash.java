@@ -2,7 +2,6 @@ package dev.pando.storage.host;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
@@ -10,6 +9,7 @@ import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.host.TrashNotes.Note;
 import dev.pando.storage.snapshot.LocalFiles;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,15 +2,15 @@ package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
-import dev.pando.storage.Finding;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.StorageFullException;
 import dev.pando.storage.files.DirectoryCheck;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.journal.MarkFile.Mark;
+import dev.pando.storage.store.Finding;
+import dev.pando.storage.store.Notices;
+import dev.pando.storage.store.StorageFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.Finding;
 import dev.pando.storage.journal.JournalRecord.Action;
+import dev.pando.storage.store.Finding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

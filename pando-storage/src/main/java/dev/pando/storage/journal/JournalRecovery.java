@@ -1,7 +1,6 @@
 package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.files.HostLayout;
@@ -9,6 +8,7 @@ import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.internal.Failures;
 import dev.pando.storage.journal.MarkFile.Mark;
+import dev.pando.storage.store.Finding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.pando.storage.journal;
 
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.files.DurableFiles;
+import dev.pando.storage.store.UnknownFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.pando.storage.offline;
 
-import dev.pando.storage.Notices;
+import dev.pando.storage.store.Notices;
 import org.jspecify.annotations.Nullable;
 
 /** Marks the messages of storage on a {@link ScratchDisk}, whose repairs never reach the disk. Thread-safe. */

@@ -1,7 +1,7 @@
 package dev.pando.storage.offline;
 
-import dev.pando.storage.Finding;
-import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.store.Finding;
+import dev.pando.storage.store.SurveyedFile;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.pando.storage.offline;
 
-import dev.pando.storage.Finding;
+import dev.pando.storage.store.Finding;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

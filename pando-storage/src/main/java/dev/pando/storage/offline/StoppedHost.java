@@ -2,10 +2,10 @@ package dev.pando.storage.offline;
 
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.journal.Journal;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 

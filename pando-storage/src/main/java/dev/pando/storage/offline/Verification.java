@@ -1,8 +1,8 @@
 package dev.pando.storage.offline;
 
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.Finding;
-import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Finding;
+import dev.pando.storage.store.SurveyedFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

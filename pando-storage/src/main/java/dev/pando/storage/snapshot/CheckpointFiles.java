@@ -1,13 +1,13 @@
 package dev.pando.storage.snapshot;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.format.CheckpointInput;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.Manifest.Item;
 import dev.pando.storage.snapshot.format.Manifest.Kind;
 import dev.pando.storage.snapshot.format.SnapshotNames;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package dev.pando.storage.snapshot;
 
 import static dev.pando.storage.snapshot.format.CheckpointInput.BUFFER_BYTES;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.Manifest.Item;
 import dev.pando.storage.snapshot.format.Manifest.Kind;
+import dev.pando.storage.store.CorruptLogException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -112,7 +112,7 @@ public final class CheckpointReader {
         }
     }
 
-    /** @throws dev.pando.storage.CorruptLogException if any file is corrupt */
+    /** @throws dev.pando.storage.store.CorruptLogException if any file is corrupt */
     public void verify(Runnable abortCheck) throws IOException {
         for (Item item : manifest.files()) {
             files.verify(item, abortCheck);

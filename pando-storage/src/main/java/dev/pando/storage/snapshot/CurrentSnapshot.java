@@ -1,7 +1,7 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.SnapshotStore.Snapshot;
+import dev.pando.storage.store.SnapshotStore.Snapshot;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.pando.storage.snapshot;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,16 +1,16 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.Notices;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotNames;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.Notices;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.NoSuchFileException;

@@ -1,10 +1,10 @@
 package dev.pando.storage.snapshot;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.SnapshotStore.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;

@@ -1,19 +1,19 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.IncomingSnapshot;
 import dev.pando.storage.snapshot.transfer.TransferCheckpoint;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.SnapshotStore.Snapshot;
+import dev.pando.storage.store.StorageFullException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.pando.storage.snapshot;
 
-import dev.pando.storage.Scrub;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.format.Manifest;
+import dev.pando.storage.store.Scrub;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -2,14 +2,14 @@ package dev.pando.storage.snapshot;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
-import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.SnapshotStore.Snapshot;
-import dev.pando.storage.SnapshotStore.Transfer;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.IncomingSnapshot;
+import dev.pando.storage.store.Notices;
+import dev.pando.storage.store.SnapshotStore;
+import dev.pando.storage.store.SnapshotStore.Snapshot;
+import dev.pando.storage.store.SnapshotStore.Transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;

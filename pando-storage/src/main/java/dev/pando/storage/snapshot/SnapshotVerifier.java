@@ -1,10 +1,7 @@
 package dev.pando.storage.snapshot;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.SurveyedFile;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.snapshot.format.CheckpointInput;
 import dev.pando.storage.snapshot.format.Manifest;
@@ -12,6 +9,9 @@ import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.TransferCheckpoint;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Finding;
+import dev.pando.storage.store.SurveyedFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

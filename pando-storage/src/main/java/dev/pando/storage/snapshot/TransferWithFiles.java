@@ -1,18 +1,18 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.format.CheckpointInput;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.Manifest.Item;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.IncomingSnapshot;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.SnapshotStore;
+import dev.pando.storage.store.StorageFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,13 +1,13 @@
 package dev.pando.storage.wal;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.LostVoteException;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.LostVoteException;
 import dev.pando.storage.wal.format.ProtocolLevelCheck;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFormat;

@@ -1,8 +1,8 @@
 package dev.pando.storage.custom;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.MemoryLogStore;

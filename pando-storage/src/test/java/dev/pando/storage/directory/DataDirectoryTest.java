@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.StorageFullException;
 import dev.pando.storage.files.ChecksummedText;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.StorageFullException;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;

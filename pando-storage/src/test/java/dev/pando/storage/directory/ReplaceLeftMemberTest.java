@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.LogOptions;
+import dev.pando.storage.store.LogOptions;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.wal.SegmentedLog;
 import java.io.IOException;

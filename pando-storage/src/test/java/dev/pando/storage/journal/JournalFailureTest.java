@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.checksum.Checksum;
+import dev.pando.storage.store.UnknownFormatException;
 import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;

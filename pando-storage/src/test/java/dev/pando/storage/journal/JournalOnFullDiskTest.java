@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.storage.StorageException;
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.StorageFullException;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;

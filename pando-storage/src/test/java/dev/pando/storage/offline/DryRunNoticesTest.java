@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogRepair;
-import dev.pando.storage.Notices;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogRepair;
+import dev.pando.storage.store.Notices;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.Scrub;
-import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.format.Manifest;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.Scrub;
+import dev.pando.storage.store.SnapshotStore;
+import dev.pando.storage.store.StorageFullException;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;

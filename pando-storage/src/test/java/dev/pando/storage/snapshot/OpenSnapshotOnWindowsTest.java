@@ -3,10 +3,10 @@ package dev.pando.storage.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.format.SnapshotNames;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.SnapshotStore;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.Platform;
 import java.io.IOException;

@@ -3,12 +3,12 @@ package dev.pando.storage.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.format.ChunkFormat;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.SnapshotStore;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.testsupport.Sweep;
 import java.io.IOException;

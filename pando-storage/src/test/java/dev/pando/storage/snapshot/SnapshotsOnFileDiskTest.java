@@ -1,8 +1,8 @@
 package dev.pando.storage.snapshot;
 
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.SnapshotStoreContract;
 import dev.pando.storage.wal.SegmentedLog;

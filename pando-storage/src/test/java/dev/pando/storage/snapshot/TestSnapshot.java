@@ -2,11 +2,11 @@ package dev.pando.storage.snapshot;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.SnapshotStore;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.pando.storage.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;

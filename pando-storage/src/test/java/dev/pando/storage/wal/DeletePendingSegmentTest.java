@@ -3,13 +3,13 @@ package dev.pando.storage.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LiveRepair;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.Scrub;
 import dev.pando.storage.snapshot.TestSnapshot;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LiveRepair;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.Scrub;
 import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;

@@ -10,14 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.StorageFullException;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static dev.pando.storage.testing.LogStoreContract.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.pando.core.Ready;
-import dev.pando.storage.LogStore;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.journal.TestHost;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.Platform;
 import dev.pando.storage.wal.CrashTest.SnapshotDriver;

@@ -7,7 +7,7 @@ import static dev.pando.storage.testing.LogStoreContract.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.FrameHeader;
 import java.io.IOException;

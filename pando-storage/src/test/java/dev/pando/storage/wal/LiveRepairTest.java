@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LiveRepair;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.Scrub;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.TestSnapshot;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LiveRepair;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.Scrub;
+import dev.pando.storage.store.SnapshotStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;

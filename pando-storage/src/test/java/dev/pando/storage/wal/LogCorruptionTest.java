@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.pando.core.HardState;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.SegmentFormat;

@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.HardState;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.storage.LogRepair;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.LostVoteException;
+import dev.pando.storage.store.LogRepair;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.LostVoteException;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.SegmentFormat;

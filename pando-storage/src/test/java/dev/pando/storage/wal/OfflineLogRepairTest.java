@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.HardState;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Finding;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogRepair;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Finding;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogRepair;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;

@@ -8,13 +8,13 @@ import static dev.pando.storage.testing.LogStoreContract.term;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameHeader;

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.Platform;
 import dev.pando.storage.wal.format.SegmentFormat;

@@ -1,8 +1,8 @@
 package dev.pando.storage.wal;
 
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import java.io.IOException;
 import java.nio.file.Path;

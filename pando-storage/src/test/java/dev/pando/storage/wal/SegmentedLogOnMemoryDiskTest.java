@@ -1,7 +1,7 @@
 package dev.pando.storage.wal;
 
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.pando.testkit.cluster;
 
 import dev.pando.Alarm;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.ClusterHistory;

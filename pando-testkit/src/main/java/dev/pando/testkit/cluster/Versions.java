@@ -1,6 +1,6 @@
 package dev.pando.testkit.cluster;
 
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@ package dev.pando.testkit.disaster;
 
 import dev.pando.backup.BackupWriter;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

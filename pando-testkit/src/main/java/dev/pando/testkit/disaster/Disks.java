@@ -2,7 +2,7 @@ package dev.pando.testkit.disaster;
 
 import dev.pando.RaftException;
 import dev.pando.Recovery;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.offline.HostDeclarations;
 import dev.pando.runtime.offline.HostRecovery;

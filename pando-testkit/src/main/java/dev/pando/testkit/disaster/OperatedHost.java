@@ -13,7 +13,7 @@ import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.HostObserver;

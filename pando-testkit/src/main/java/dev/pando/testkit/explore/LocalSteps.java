@@ -1,9 +1,9 @@
 package dev.pando.testkit.explore;
 
 import dev.pando.core.Event;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.message.Message;
 import dev.pando.testkit.Violation;

@@ -2,9 +2,9 @@ package dev.pando.testkit.explore;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import java.util.ArrayList;

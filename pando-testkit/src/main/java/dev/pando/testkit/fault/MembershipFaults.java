@@ -1,8 +1,8 @@
 package dev.pando.testkit.fault;
 
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;

@@ -2,10 +2,10 @@ package dev.pando.testkit.fault;
 
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.Configuration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;

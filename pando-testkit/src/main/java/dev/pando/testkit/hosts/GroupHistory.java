@@ -1,9 +1,9 @@
 package dev.pando.testkit.hosts;
 
 import dev.pando.core.Event;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.env.CoreObserver;

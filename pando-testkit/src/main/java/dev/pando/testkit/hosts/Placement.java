@@ -1,6 +1,6 @@
 package dev.pando.testkit.hosts;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.HashMap;

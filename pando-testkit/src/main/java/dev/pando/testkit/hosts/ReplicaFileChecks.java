@@ -1,9 +1,9 @@
 package dev.pando.testkit.hosts;
 
 import dev.pando.core.HardState;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.ClusterHistory;

@@ -10,7 +10,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.WakeCause;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.pando.testkit.invariant;
 
 import dev.pando.core.Ready;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;

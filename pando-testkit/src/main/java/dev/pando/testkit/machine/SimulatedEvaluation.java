@@ -1,7 +1,7 @@
 package dev.pando.testkit.machine;
 
 import dev.pando.Status.Failure;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.service.Evaluation;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;

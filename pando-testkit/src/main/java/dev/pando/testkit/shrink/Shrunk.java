@@ -2,6 +2,7 @@ package dev.pando.testkit.shrink;
 
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
+import dev.pando.testkit.replay.Replay;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package dev.pando.testkit.situation;
 
+import dev.pando.core.configuration.Configuration;
+import dev.pando.core.configuration.Quorum;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;

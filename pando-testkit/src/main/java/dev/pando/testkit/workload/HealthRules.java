@@ -2,9 +2,9 @@ package dev.pando.testkit.workload;
 
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;

@@ -3,7 +3,7 @@ package dev.pando.testkit.world;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
-import dev.pando.storage.LogOptions;
+import dev.pando.storage.store.LogOptions;
 import dev.pando.storage.testing.Platform;
 import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;

@@ -5,7 +5,7 @@ import static dev.pando.testkit.hosts.FleetScenario.drain;
 import static dev.pando.testkit.hosts.FleetScenario.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.host.fleet.metadata.Goal;
 import dev.pando.host.fleet.metadata.OperationRecord;
 import java.time.Duration;

@@ -6,6 +6,8 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
 import dev.pando.testkit.PlanLimits;
 import dev.pando.testkit.SimulationOptions;
+import dev.pando.testkit.replay.FaultNames;
+import dev.pando.testkit.replay.Replay;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -13,7 +13,7 @@ import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testsupport.Sweep;

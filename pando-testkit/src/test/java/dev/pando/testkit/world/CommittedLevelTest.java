@@ -3,7 +3,7 @@ package dev.pando.testkit.world;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -10,7 +10,7 @@ import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.Entry;
 import dev.pando.InvalidDataException;
 import dev.pando.Recovery;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.offline.LocalRecovery;
 import dev.pando.storage.offline.OfflineDirectory;

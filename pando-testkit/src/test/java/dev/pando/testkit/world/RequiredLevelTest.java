@@ -7,7 +7,7 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.offline.LocalRecovery;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pando.testkit.world;
 
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,9 +1,9 @@
 package dev.pando.transport.codec;
 
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;

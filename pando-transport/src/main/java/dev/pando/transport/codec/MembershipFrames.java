@@ -1,7 +1,7 @@
 package dev.pando.transport.codec;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.Change;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
 import dev.pando.transport.Packet;

@@ -2,7 +2,7 @@ package dev.pando.transport.codec;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Packet;
 import dev.pando.transport.internal.Failures;

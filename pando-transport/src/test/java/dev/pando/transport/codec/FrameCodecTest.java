@@ -3,11 +3,11 @@ package dev.pando.transport.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.CatalogLimits;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.CatalogLimits;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;

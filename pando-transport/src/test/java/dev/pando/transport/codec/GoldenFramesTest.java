@@ -2,7 +2,7 @@ package dev.pando.transport.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.message.Message;
 import dev.pando.transport.MuxMessage;
 import dev.pando.transport.Packet;

@@ -2,13 +2,13 @@ package dev.pando.transport.codec;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog;
+import dev.pando.core.configuration.CatalogEntry;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;

@@ -3,6 +3,7 @@ package dev.pando.core.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.fuzz.Allocation;
 
 /** Fuzzes the configuration encoding, which entries, snapshots and packets share. */

@@ -3,7 +3,7 @@ package dev.pando.jdbc.internal.member;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.service.ShutdownInterrupt;
 import dev.pando.jdbc.internal.connection.Database;
 import dev.pando.jdbc.internal.store.DriverProvider;

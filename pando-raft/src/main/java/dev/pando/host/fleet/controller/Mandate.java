@@ -13,7 +13,7 @@ import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.internal.loop.Async;
-import dev.pando.storage.Notices;
+import dev.pando.storage.store.Notices;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;

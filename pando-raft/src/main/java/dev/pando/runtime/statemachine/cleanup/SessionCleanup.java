@@ -1,7 +1,7 @@
 package dev.pando.runtime.statemachine.cleanup;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;

@@ -1,6 +1,6 @@
 package dev.pando.runtime.statemachine.halt;
 
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.internal.format.Remedy;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.IncarnationListener;

@@ -2,8 +2,8 @@ package dev.pando.runtime.statemachine.lifecycle;
 
 import dev.pando.FileStateMachine;
 import dev.pando.InvalidDataException;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.MachineCall;

@@ -5,7 +5,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
 import dev.pando.core.SnapshotPoint;
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.call.MachineCall;

@@ -2,7 +2,7 @@ package dev.pando.runtime.statemachine.offline;
 
 import dev.pando.backup.BackupReader;
 import dev.pando.backup.ContentReader;
-import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.configuration.CatalogEntry;
 import java.io.IOException;
 import java.util.List;
 

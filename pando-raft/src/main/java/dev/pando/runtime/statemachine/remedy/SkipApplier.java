@@ -10,7 +10,7 @@ import dev.pando.runtime.statemachine.halt.HaltController;
 import dev.pando.runtime.statemachine.instance.HostedMachine;
 import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import dev.pando.runtime.statemachine.snapshot.SnapshotScheduler;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.pando.storage.snapshot.format;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.snapshot.format.Manifest.Item;
 import dev.pando.storage.snapshot.format.Manifest.Kind;
+import dev.pando.storage.store.CorruptLogException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package dev.pando.storage.snapshot.format;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.checksum.Checksum;
+import dev.pando.storage.store.CorruptLogException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -2,14 +2,14 @@ package dev.pando.storage.snapshot.format;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
-import dev.pando.core.membership.Configuration;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.UnknownFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.pando.storage.snapshot.format;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Notices;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

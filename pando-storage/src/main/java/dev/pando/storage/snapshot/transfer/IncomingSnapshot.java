@@ -1,19 +1,19 @@
 package dev.pando.storage.snapshot.transfer;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
-import dev.pando.storage.Notices;
-import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.StorageFullException;
 import dev.pando.storage.internal.Failures;
 import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
 import dev.pando.storage.snapshot.format.SnapshotNames;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Notices;
+import dev.pando.storage.store.SnapshotStore;
+import dev.pando.storage.store.SnapshotStore.Snapshot;
+import dev.pando.storage.store.StorageFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,10 +1,10 @@
 package dev.pando.storage.wal.format;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.Configuration;
-import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.store.UnknownFormatException;
 import java.nio.file.Path;
 
 /**

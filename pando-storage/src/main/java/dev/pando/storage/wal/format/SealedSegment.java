@@ -1,7 +1,7 @@
 package dev.pando.storage.wal.format;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.store.CorruptLogException;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,8 +1,8 @@
 package dev.pando.storage.wal.format;
 
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.feature.FeatureLevel;
-import dev.pando.core.membership.ProtocolLevel;
 import org.jspecify.annotations.Nullable;
 
 /** The format of a log segment, oldest first. The formats differ only in how frames store their entries. */

@@ -5,7 +5,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
-import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.store.UnknownFormatException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pando.storage.wal.recovery;
 
-import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.store.CorruptLogException;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;

@@ -1,8 +1,8 @@
 package dev.pando.storage.wal.recovery;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Notices;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;

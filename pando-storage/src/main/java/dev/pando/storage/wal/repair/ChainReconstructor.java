@@ -1,9 +1,9 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.store.CorruptLogException;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;
 import dev.pando.storage.wal.format.FrameHeader;

@@ -1,7 +1,7 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.TermRun;
-import dev.pando.storage.LogRepair;
+import dev.pando.storage.store.LogRepair;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.LogEnd;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.pando.storage.wal.repair;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.LogRepair;
 import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogRepair;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.ProtocolLevelCheck;

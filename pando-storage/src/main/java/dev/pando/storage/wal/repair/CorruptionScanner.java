@@ -1,9 +1,9 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogRepair;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LogRepair;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.EntryEncoding;
 import dev.pando.storage.wal.format.Frame;

@@ -1,7 +1,7 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.LogRepair;
+import dev.pando.storage.store.LogRepair;
 import dev.pando.storage.wal.format.LogEnd;
 import java.io.IOException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.storage.LogRepair;
+import dev.pando.storage.store.LogRepair;
 import dev.pando.storage.wal.format.LogEnd;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LiveRepair;
 import dev.pando.storage.internal.DiskCall;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LiveRepair;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;

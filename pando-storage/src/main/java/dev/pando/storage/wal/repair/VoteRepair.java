@@ -2,8 +2,8 @@ package dev.pando.storage.wal.repair;
 
 import dev.pando.core.HardState;
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.LogRepair;
-import dev.pando.storage.LostVoteException;
+import dev.pando.storage.store.LogRepair;
+import dev.pando.storage.store.LostVoteException;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.VoteFile;

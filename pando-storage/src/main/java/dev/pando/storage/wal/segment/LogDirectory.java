@@ -1,9 +1,9 @@
 package dev.pando.storage.wal.segment;
 
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.Notices;
 import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.Notices;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;

@@ -3,8 +3,8 @@ package dev.pando.storage.wal.segment;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.store.CorruptLogException;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.FrameCursor;
 import dev.pando.storage.wal.format.FrameHeader;
@@ -28,7 +28,7 @@ public record LogReader(Disk disk, SegmentChain chain, SealedSegmentCache sealed
     /** The size of one direct read. Larger, because direct I/O has no read-ahead, but not humongous for G1. */
     private static final int UNCACHED_WINDOW_BYTES = 508 << 10;
 
-    /** See {@link dev.pando.storage.LogStore#read}. */
+    /** See {@link dev.pando.storage.store.LogStore#read}. */
     public List<LogEntry> read(long from, long to, int maxBytes) throws IOException {
         Entries.Builder found = new Entries.Builder();
         long remainingBytes = maxBytes;
@@ -58,7 +58,7 @@ public record LogReader(Disk disk, SegmentChain chain, SealedSegmentCache sealed
         return size;
     }
 
-    /** See {@link dev.pando.storage.LogStore#readOnce}. */
+    /** See {@link dev.pando.storage.store.LogStore#readOnce}. */
     public List<LogEntry> readOnce(long from, long to, int maxBytes) throws IOException {
         SegmentChain.Location location = chain.locate(from);
         if (location instanceof SegmentChain.InActive active) {

@@ -1,9 +1,9 @@
 package dev.pando.storage.wal.segment;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Notices;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.SealedSegment;

@@ -1,10 +1,10 @@
 package dev.pando.storage.wal.verify;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Scrub;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.snapshot.SnapshotScrub;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Scrub;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;

@@ -1,10 +1,10 @@
 package dev.pando.storage.wal.verify;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.Finding;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;

@@ -1,8 +1,8 @@
 package dev.pando.storage.wal.write;
 
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.storage.wal.format.SegmentFormat;
 import java.util.NavigableMap;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package dev.pando.storage.wal.write;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.StorageFullException;
 import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package dev.pando.storage.wal.write;
 
-import dev.pando.storage.LogOptions;
+import dev.pando.storage.store.LogOptions;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;

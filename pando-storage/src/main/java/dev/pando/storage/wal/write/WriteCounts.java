@@ -2,7 +2,7 @@ package dev.pando.storage.wal.write;
 
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.LogStore;
+import dev.pando.storage.store.LogStore;
 import java.util.List;
 
 /** A log store's I/O counters. Updated by the log writer thread, and readable from any thread. */

@@ -2,8 +2,8 @@ package dev.pando.storage.wal.format;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.store.CorruptLogException;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.HardState;
 import dev.pando.core.membership.MemberId;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LostVoteException;
-import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.store.CorruptLogException;
+import dev.pando.storage.store.LostVoteException;
+import dev.pando.storage.store.Notices;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.SegmentedLog;

@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
-import dev.pando.storage.LogStore;
-import dev.pando.storage.StorageFullException;
+import dev.pando.storage.store.LogOptions;
+import dev.pando.storage.store.LogStore;
+import dev.pando.storage.store.StorageFullException;
 import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.LogModel;
