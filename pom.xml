@@ -29,6 +29,7 @@
     <module>pando-transport</module>
     <module>pando-raft</module>
     <module>pando-testkit</module>
+    <module>pando-campaigns</module>
     <module>pando-recipes</module>
     <module>pando-rocksdb</module>
     <module>pando-service</module>
@@ -161,6 +162,17 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-testkit</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-campaigns</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -31,6 +31,10 @@
       <artifactId>pando-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-campaigns</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

@@ -85,6 +85,24 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The tests of pando-campaigns use these fixtures. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/DeterminismRules*</include>
+                <include>**/EvaluatedList*</include>
+                <include>**/LastValue*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

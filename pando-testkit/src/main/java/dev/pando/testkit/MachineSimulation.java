@@ -11,6 +11,7 @@ import dev.pando.internal.service.Evaluator;
 import dev.pando.testkit.machine.QuerySource;
 import dev.pando.testkit.machine.Subject;
 import dev.pando.testkit.machine.Trial;
+import dev.pando.testkit.run.ClusterRun;
 import dev.pando.testkit.trace.Trace;
 import java.time.Duration;
 import java.util.ArrayList;

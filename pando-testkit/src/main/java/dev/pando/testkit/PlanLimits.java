@@ -23,8 +23,4 @@ public record PlanLimits(int members, @Nullable SortedSet<Integer> faults, int o
             faults = new TreeSet<>(faults);
         }
     }
-
-    boolean allows(int fault) {
-        return faults == null || faults.contains(fault);
-    }
 }

@@ -1,5 +1,6 @@
 package dev.pando.testkit;
 
+import dev.pando.testkit.run.ClusterRun;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.workload.Load;
@@ -56,24 +57,18 @@ public final class Simulation {
                         .toList();
     }
 
-    /** Runs one seed. A failed check is reported in {@link SimulationResult#violation}, never thrown. */
+    /**
+     * Runs one seed. A failed check is reported in {@link SimulationResult#violation}, never thrown.
+     *
+     * @throws IllegalArgumentException if the options have groups or an operator, which only {@code pando sim} runs
+     */
     public static SimulationResult run(SimulationOptions options, long seed) {
         return run(options, seed, Trace.NONE);
     }
 
     /** Like {@link #run(SimulationOptions, long)}, and reports every event to {@code trace}. */
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace) {
-        if (options.faultyApps()) {
-            return new FaultyAppsRun(options, seed, trace).run();
-        }
-        if (options.operator()) {
-            return options.groups() > 0
-                    ? new FleetOperatorRun(options, seed, trace).run()
-                    : new ClusterOperatorRun(options, seed, trace).run();
-        }
-        return options.groups() > 0
-                ? new HostRun(options, seed, trace, null).run()
-                : new ClusterRun(options, seed, trace, null).run();
+        return new ClusterRun(options, seed, trace, null).run();
     }
 
     /**

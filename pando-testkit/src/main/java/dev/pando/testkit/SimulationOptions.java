@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The bounds within which a seed generates a run. Immutable: each setter returns a modified copy.
+ * The bounds within which a seed generates a run. Immutable: each setter returns a modified copy. Only
+ * {@code pando sim} runs options that have groups or an operator.
  *
  * @param minMembers the minimum cluster size before faults begin, at least 1
  * @param maxMembers the maximum cluster size before faults begin, at most 9

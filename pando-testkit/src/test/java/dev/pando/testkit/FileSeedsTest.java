@@ -50,11 +50,6 @@ final class FileSeedsTest {
     }
 
     @Test
-    void hostsRunStateMachinesInFiles() {
-        assertReaches(FILES.groups(1).standalone(true), "OPENED_FROM_CHECKPOINT");
-    }
-
-    @Test
     void sameSeedGivesTheSameRun() {
         assertThat(Simulation.run(FILES, 1)).isEqualTo(Simulation.run(FILES, 1));
     }

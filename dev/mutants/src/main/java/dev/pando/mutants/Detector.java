@@ -6,7 +6,7 @@ enum Detector {
     EXPLORATION("exploration"),
     /** Simulates whole clusters with seeded faults. */
     SIMULATION("simulation"),
-    /** The testkit's scripted scenarios on simulated hosts, each aimed at one bug. */
+    /** The scripted scenarios on simulated hosts, each aimed at one bug. */
     SCENARIOS("scenarios"),
     /** The mutated module's own tests. */
     RULE_TESTS("rule tests");

@@ -1,9 +1,9 @@
 package dev.pando.mutants;
 
+import dev.pando.campaigns.explore.Exploration;
+import dev.pando.campaigns.explore.ExplorationResult;
+import dev.pando.campaigns.explore.NamedBounds;
 import dev.pando.testkit.Violation;
-import dev.pando.testkit.explore.Exploration;
-import dev.pando.testkit.explore.ExplorationResult;
-import dev.pando.testkit.explore.NamedBounds;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 

@@ -168,7 +168,7 @@ final class MutantRunner implements AutoCloseable {
         return switch (attempt.detector()) {
             case EXPLORATION -> List.of(exploration(attempt.budget()));
             case SIMULATION -> List.of(simulation(mutant, attempt.budget()));
-            case SCENARIOS -> tests(attempt, List.of(SourceModule.TESTKIT));
+            case SCENARIOS -> tests(attempt, SourceModule.WITH_SCENARIOS);
             case RULE_TESTS -> tests(attempt, mutant.modules());
         };
     }

@@ -1,6 +1,6 @@
 package dev.pando.mutants;
 
-import dev.pando.testkit.Simulation;
+import dev.pando.campaigns.Campaigns;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.Violation;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +22,7 @@ final class SimulatingWorker {
             report.at(where, tried(first, seed));
             Violation violation;
             try {
-                violation = Simulation.run(options, seed).violation();
+                violation = Campaigns.run(options, seed).violation();
             } catch (RuntimeException | Error e) {
                 report.threw(where, tried(first, seed), e);
                 return;

@@ -16,8 +16,11 @@ enum SourceModule {
     JDBC("pando-jdbc", "dev/pando/jdbc"),
     HTTP("pando-http", "dev/pando/http"),
     CLI("pando-cli", "dev/pando/cli"),
-    /** Never mutated. Its tests are the scenarios. */
-    TESTKIT("pando-testkit", "dev/pando/testkit");
+    TESTKIT("pando-testkit", "dev/pando/testkit"),
+    CAMPAIGNS("pando-campaigns", "dev/pando/campaigns");
+
+    /** The modules whose tests are the scenarios. They are never mutated. */
+    static final List<SourceModule> WITH_SCENARIOS = List.of(TESTKIT, CAMPAIGNS);
 
     private final String folder;
     private final String basePackage;
@@ -69,6 +72,7 @@ enum SourceModule {
         return switch (this) {
             case RAFT -> List.of(testClasses(root), STORAGE.testClasses(root), TRANSPORT.testClasses(root));
             case HTTP -> List.of(testClasses(root), TRANSPORT.testClasses(root));
+            case CAMPAIGNS -> List.of(testClasses(root), TESTKIT.testClasses(root));
             default -> List.of(testClasses(root));
         };
     }

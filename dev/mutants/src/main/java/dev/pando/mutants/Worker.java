@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class Worker {
     private static final List<String> SCENARIO_PACKAGES =
-            List.of("dev.pando.testkit.world.", "dev.pando.testkit.hosts.");
+            List.of("dev.pando.testkit.world.", "dev.pando.campaigns.hosts.");
 
     private Worker() {}
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,8 +69,8 @@ class CatalogueTest {
         if (!last.detector().isTests()) {
             return true;
         }
-        Set<SourceModule> modules =
-                last.detector() == Detector.SCENARIOS ? Set.of(SourceModule.TESTKIT) : mutant.modules();
+        Collection<SourceModule> modules =
+                last.detector() == Detector.SCENARIOS ? SourceModule.WITH_SCENARIOS : mutant.modules();
         String topLevelClass = last.place().replaceFirst("\\$.*", "");
         String source = "src/test/java/" + topLevelClass.replace('.', '/') + ".java";
         return modules.stream()

@@ -2,7 +2,7 @@ package dev.pando.jdbc.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.testkit.ClusterRuns;
+import dev.pando.campaigns.Campaigns;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
 import dev.pando.testkit.SimulationOptions;
@@ -69,7 +69,7 @@ final class DriverSeedsTest {
                 .often(isCalm ? Set.of(FaultKind.TRANSFER) : frequent)
                 .faultTime(Duration.ofSeconds(10))
                 .operationsPerSecond(40);
-        return ClusterRuns.run(
+        return Campaigns.runApplication(
                 options,
                 seed,
                 (world, servers, onViolation) -> new DriverApplication(world, onViolation, REACHED, isCalm));

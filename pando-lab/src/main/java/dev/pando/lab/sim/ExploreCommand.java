@@ -1,15 +1,15 @@
 package dev.pando.lab.sim;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.campaigns.explore.Exploration;
+import dev.pando.campaigns.explore.ExplorationResult;
+import dev.pando.campaigns.explore.NamedBounds;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.Progress;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.testkit.explore.Exploration;
-import dev.pando.testkit.explore.ExplorationResult;
-import dev.pando.testkit.explore.NamedBounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package dev.pando.lab.sim;
 
+import dev.pando.campaigns.Campaigns;
 import dev.pando.testkit.Simulation;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
@@ -13,7 +14,7 @@ interface Simulator {
     Simulator TESTKIT = new Simulator() {
         @Override
         public SimulationResult simulate(SimulationOptions options, long seed, Trace trace) {
-            return Simulation.run(options, seed, trace);
+            return Campaigns.run(options, seed, trace);
         }
 
         @Override

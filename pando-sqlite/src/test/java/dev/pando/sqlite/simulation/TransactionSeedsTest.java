@@ -2,9 +2,9 @@ package dev.pando.sqlite.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.campaigns.Campaigns;
 import dev.pando.sqlite.simulation.Evidence.Goal;
 import dev.pando.sqlite.simulation.Ledger.Place;
-import dev.pando.testkit.ApplicationRuns;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
 import dev.pando.testkit.SimulationOptions;
@@ -64,7 +64,7 @@ final class TransactionSeedsTest {
     private static SimulationResult run(long seed) {
         Evidence evidence = new Evidence();
         SimulationOptions options = optionsOf(seed);
-        SimulationResult result = ApplicationRuns.run(
+        SimulationResult result = Campaigns.runApplication(
                 options,
                 seed,
                 (world, servers, onViolation) ->

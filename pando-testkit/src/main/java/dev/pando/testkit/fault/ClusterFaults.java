@@ -47,7 +47,7 @@ public final class ClusterFaults extends Faults {
     }
 
     @Override
-    boolean inject(Injection injection) {
+    protected boolean inject(Injection injection) {
         if (FaultKind.MISTAKES.contains(injection.kind())) {
             return mistakes != null && mistakes.inject(injection, membership);
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * it. At the end of a log, corruption is indistinguishable from a torn write (docs/reference/storage-format.md), so a
  * correct member may discard that data.
  */
-final class CorruptionFaults {
+public final class CorruptionFaults {
     private static final Path ROOT = Path.of("/");
     private static final int SECTOR_BYTES = 512;
 
@@ -120,7 +120,7 @@ final class CorruptionFaults {
         }
     }
 
-    static void damage(Injection injection, SimulatedMachine victim, Place place) throws IOException {
+    public static void damage(Injection injection, SimulatedMachine victim, Place place) throws IOException {
         SeededRandom random = injection.random();
         switch (injection.kind()) {
             case BIT_ROT -> corruptBytes(random, victim, place, 0);

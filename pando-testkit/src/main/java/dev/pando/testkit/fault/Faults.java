@@ -19,11 +19,11 @@ import java.util.function.Supplier;
  * Injects the planned faults, counts those that were injected, and heals them all at the end of the run. Process,
  * network and I/O faults are the same for a cluster and for hosts; a subclass adds the others.
  */
-public abstract sealed class Faults permits ClusterFaults, HostFaults, OperatorFaults {
+public abstract class Faults {
     private static final int RESTART_PER_MILLE = 150;
 
     final NetworkFaults network;
-    final ProcessFaults processes;
+    protected final ProcessFaults processes;
 
     private final World world;
     private final FaultTargets targets;
@@ -32,7 +32,12 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults, OperatorF
     private final SeededRandom random;
     private boolean isOver;
 
-    Faults(World world, FaultTargets targets, FaultListener listener, IntConsumer largeWrites, Plan.Workload workload) {
+    protected Faults(
+            World world,
+            FaultTargets targets,
+            FaultListener listener,
+            IntConsumer largeWrites,
+            Plan.Workload workload) {
         this.world = world;
         this.targets = targets;
         network = new NetworkFaults(world, targets, listener, largeWrites);
@@ -42,7 +47,7 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults, OperatorF
     }
 
     /** Periodically restarts stopped processes. Most faults schedule their own restart; this covers the rest. */
-    final void restartPeriodically(long intervalNanos, Supplier<List<SimulatedMachine>> down) {
+    protected final void restartPeriodically(long intervalNanos, Supplier<List<SimulatedMachine>> down) {
         world.time().schedule(intervalNanos, () -> {
             if (!isOver) {
                 down.get().stream()
@@ -63,9 +68,9 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults, OperatorF
     }
 
     /** Returns whether the fault has found a target. */
-    abstract boolean inject(Injection injection);
+    protected abstract boolean inject(Injection injection);
 
-    final boolean injectIntoMachines(Injection injection) {
+    protected final boolean injectIntoMachines(Injection injection) {
         return switch (injection.kind()) {
             case CRASH,
                     CRASH_IN_WRITE,
@@ -107,7 +112,7 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults, OperatorF
     public abstract void healAll();
 
     /** @param servers the machines of the members or hosts */
-    final void heal(Collection<SimulatedMachine> servers) {
+    protected final void heal(Collection<SimulatedMachine> servers) {
         isOver = true;
         processes.endClosing();
         network.healAll();

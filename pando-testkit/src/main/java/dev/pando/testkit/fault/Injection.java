@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param random the fault's own random source, so that omitting other faults does not change its target
  */
-record Injection(FaultKind kind, long lastsNanos, SeededRandom random) {
+public record Injection(FaultKind kind, long lastsNanos, SeededRandom random) {
     static Injection of(PlannedFault fault) {
         return new Injection(fault.kind(), fault.lastsNanos(), new SeededRandom(fault.seed()));
     }
 
     /** Picks the favourite half of the time, and otherwise a random machine. Returns null if the list is empty. */
-    @Nullable SimulatedMachine victim(List<SimulatedMachine> machines, @Nullable SimulatedMachine favourite) {
+    public @Nullable SimulatedMachine victim(List<SimulatedMachine> machines, @Nullable SimulatedMachine favourite) {
         if (machines.isEmpty()) {
             return null;
         }

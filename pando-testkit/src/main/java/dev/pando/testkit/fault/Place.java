@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes the length of the part, from the start of the file or of a block that the caller chooses
  */
-record Place(Path file, int bytes) {
+public record Place(Path file, int bytes) {
     private static final int NOT_FOUND = -1;
 
     /** Returns one of the checkpoint files under a directory in half of the calls, and otherwise null. */
-    static @Nullable Place checkpointFile(SeededRandom random, SimulatedMachine victim, Path directory) {
+    public static @Nullable Place checkpointFile(SeededRandom random, SimulatedMachine victim, Path directory) {
         List<Place> files = files(victim, directory, ".file").stream()
                 .map(Place::whole)
                 .filter(place -> place.bytes() > 0)
@@ -40,7 +40,7 @@ record Place(Path file, int bytes) {
     }
 
     /** Returns the current snapshot file under a directory, or null. */
-    static @Nullable Place snapshot(SimulatedMachine victim, Path directory) {
+    public static @Nullable Place snapshot(SimulatedMachine victim, Path directory) {
         List<Map.Entry<Path, byte[]>> snapshots = files(victim, directory, ".snapshot");
         return snapshots.isEmpty() ? null : whole(snapshots.get(snapshots.size() - 1));
     }
@@ -50,7 +50,7 @@ record Place(Path file, int bytes) {
     }
 
     /** Like {@link #find}, in the segments under a directory in which a member can detect this kind of fault. */
-    static @Nullable Place inSegment(
+    public static @Nullable Place inSegment(
             @Nullable LogEntry entry, SimulatedMachine victim, Path directory, FaultKind kind) {
         List<Map.Entry<Path, byte[]>> segments = files(victim, directory, ".log");
         // A truncated last segment just looks like a shorter log.
@@ -61,7 +61,7 @@ record Place(Path file, int bytes) {
     }
 
     /** Returns the path and content of each file under a directory whose name has the suffix. */
-    static List<Map.Entry<Path, byte[]>> files(SimulatedMachine victim, Path directory, String suffix) {
+    public static List<Map.Entry<Path, byte[]>> files(SimulatedMachine victim, Path directory, String suffix) {
         return victim.disk().files().entrySet().stream()
                 .filter(file -> file.getKey().startsWith(directory)
                         && file.getKey().toString().endsWith(suffix))
@@ -69,7 +69,7 @@ record Place(Path file, int bytes) {
     }
 
     /** Returns the first of the files that holds the entry, up to the end of that entry; or null. */
-    static @Nullable Place find(@Nullable LogEntry entry, List<Map.Entry<Path, byte[]>> files) {
+    public static @Nullable Place find(@Nullable LogEntry entry, List<Map.Entry<Path, byte[]>> files) {
         if (entry == null) {
             return null;
         }

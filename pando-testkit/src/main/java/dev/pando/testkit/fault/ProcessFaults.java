@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Injects process and clock faults. Stopped members are restarted after a while. */
-final class ProcessFaults implements Observer {
+public final class ProcessFaults implements Observer {
     private static final int CLOCK_PERCENT = 20;
 
     /** A drift at which leases remain safe: any two clocks differ by less than 10%. */
@@ -204,7 +204,7 @@ final class ProcessFaults implements Observer {
         world.time().schedule(injection.lastsNanos(), () -> victim.runClockAt(1));
     }
 
-    void scheduleRestart(Injection injection, SimulatedMachine victim) {
+    public void scheduleRestart(Injection injection, SimulatedMachine victim) {
         scheduleRestart(injection.lastsNanos(), victim);
     }
 

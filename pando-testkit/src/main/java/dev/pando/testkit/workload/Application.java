@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * A workload from a module that the testkit cannot depend on, such as a service with its callers and oracle. It runs on
- * one cluster ({@link ApplicationLoad}), or in each group beside the built-in workload ({@link GroupLoads}). A
+ * one cluster ({@link ApplicationLoad}), or in each group beside the built-in workload ({@code GroupLoads}). A
  * {@link ClusterHistory} identifies the cluster or group. Runs on the simulation's thread.
  */
 public interface Application {

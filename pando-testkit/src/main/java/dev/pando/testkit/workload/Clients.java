@@ -101,7 +101,7 @@ public final class Clients implements Load {
     }
 
     /** Throws a violation unless the history is linearizable and agrees with the committed writes. */
-    static void verify(List<CommittedWrite> writes, History history) {
+    public static void verify(List<CommittedWrite> writes, History history) {
         raise(LogOrder.check(writes, history));
         Verdict verdict = Linearizability.check(history);
         raise(verdict.violation());

@@ -45,7 +45,8 @@ public final class FileMachines {
         }
     }
 
-    <C, R> RaftOptions register(RaftOptions options, MachineType<C, R> type, Supplier<StateMachine<C, R>> factory) {
+    public <C, R> RaftOptions register(
+            RaftOptions options, MachineType<C, R> type, Supplier<StateMachine<C, R>> factory) {
         if (!isEnabled) {
             return options.machine(type, factory);
         }

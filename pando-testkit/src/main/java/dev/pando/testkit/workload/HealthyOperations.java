@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * a rejection by the catalog or a codec, with a halt that its own state machine's poison does not explain, or with the
  * loss of a session that could not have expired.
  */
-final class HealthyOperations {
+public final class HealthyOperations {
     static final String NAME = "HealthyMachinesServe";
 
     private static final long MIN_HALT_LIMIT_BYTES = 4 << 20;
@@ -45,7 +45,7 @@ final class HealthyOperations {
         this.areSessionsShort = plan.workload().sessionTtlMs() < 60_000 + 2 * plan.faultNanos() / 1_000_000;
     }
 
-    static Throwable causeOf(Throwable failure) {
+    public static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 

@@ -22,8 +22,8 @@ import java.util.Optional;
  * A key-value state machine that also remembers every command that it has applied. A query is a key. It deliberately
  * rejects some values and throws on others.
  */
-final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answer> {
-    static final MachineType<byte[], Answer> TYPE = new MachineType<>("key-values", Codec.bytes(), Answer.CODEC);
+public final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answer> {
+    public static final MachineType<byte[], Answer> TYPE = new MachineType<>("key-values", Codec.bytes(), Answer.CODEC);
 
     /** A query for this key returns the whole state. */
     static final int EVERYTHING = -1;
@@ -40,7 +40,7 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
     /** A digest of the commands' times and random numbers, which must be equal on all members. */
     private long digest;
 
-    KeyValueMachine(boolean givesView) {
+    public KeyValueMachine(boolean givesView) {
         this.givesView = givesView;
     }
 
@@ -51,7 +51,7 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
      * @param value the value found
      * @param state the whole state, if it was requested
      */
-    record Answer(long index, long value, State state) {
+    public record Answer(long index, long value, State state) {
         static final Codec<Answer> CODEC = new Codec<>() {
             @Override
             public byte[] encode(Answer answer) {
@@ -81,12 +81,12 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
         return ByteBuffer.allocate(Integer.BYTES).putInt(key).array();
     }
 
-    static boolean isRefused(Payload payload) {
+    public static boolean isRefused(Payload payload) {
         return payload.value() % REFUSED == 0;
     }
 
     /** Returns whether the state machine throws on this payload, so that the command must be skipped. */
-    static boolean isPoison(Payload payload) {
+    public static boolean isPoison(Payload payload) {
         return payload.value() % POISON == 0;
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Acts as an operator who watches each member's state machines. When one has halted, the operator skips the command or
  * retires the state machine. A halt anywhere but at the state machine's own poison is a violation.
  */
-final class MachineOperator {
+public final class MachineOperator {
     private static final long POLL_NANOS = 300_000_000;
 
     private final World world;
@@ -75,7 +75,7 @@ final class MachineOperator {
         new Watch(host, member).schedulePoll();
     }
 
-    static List<MachineStatus> haltedOn(LocalMember member) {
+    public static List<MachineStatus> haltedOn(LocalMember member) {
         return member.status().machines().map(MachinesStatus::details).orElse(List.of()).stream()
                 .filter(machine -> machine.haltedIndex() != 0)
                 .sorted((a, b) -> Long.compare(a.haltedIndex(), b.haltedIndex()))
@@ -162,7 +162,7 @@ final class MachineOperator {
      * <p>A restarted member halts at a skipped command until its replay reaches the skip, and may reject another
      * request meanwhile. That rejection fails the future. Any other immediate rejection is thrown, and fails the run.
      */
-    static CompletableFuture<Void> skipPoison(LocalMember member, MachineStatus halted, ClusterHistory history) {
+    public static CompletableFuture<Void> skipPoison(LocalMember member, MachineStatus halted, ClusterHistory history) {
         try {
             return member.forceSkipAsync(halted.haltedIndex());
         } catch (IllegalArgumentException rejected) {

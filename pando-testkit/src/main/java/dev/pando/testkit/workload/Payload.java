@@ -4,17 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** The log payload of a write: a key, a unique value, and padding that detects corruption. */
-record Payload(int key, long value) {
-    static final int MIN_BYTES = Integer.BYTES + Long.BYTES;
+public record Payload(int key, long value) {
+    public static final int MIN_BYTES = Integer.BYTES + Long.BYTES;
 
-    byte[] encode(int bytes) {
+    public byte[] encode(int bytes) {
         byte[] encoded = new byte[Math.max(bytes, MIN_BYTES)];
         Arrays.fill(encoded, (byte) value);
         ByteBuffer.wrap(encoded).putInt(key).putLong(value);
         return encoded;
     }
 
-    static Payload decode(byte[] encoded) {
+    public static Payload decode(byte[] encoded) {
         ByteBuffer buffer = ByteBuffer.wrap(encoded);
         Payload payload = new Payload(buffer.getInt(), buffer.getLong());
         while (buffer.hasRemaining()) {
@@ -25,7 +25,7 @@ record Payload(int key, long value) {
         return payload;
     }
 
-    static String name(int key) {
+    public static String name(int key) {
         return "k" + key;
     }
 }

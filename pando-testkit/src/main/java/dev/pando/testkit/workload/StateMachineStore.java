@@ -21,7 +21,7 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Store} in which state machines consume the Raft log and the library compacts it. */
-final class StateMachineStore implements Store {
+public final class StateMachineStore implements Store {
     private final boolean readsByLease;
     private final boolean readsConcurrently;
     private final SeededRandom random;
@@ -39,7 +39,8 @@ final class StateMachineStore implements Store {
      *
      * @param termAt returns the term of a committed entry
      */
-    StateMachineStore(World world, Plan.Workload plan, LongUnaryOperator termAt, Consumer<Violation> onViolation) {
+    public StateMachineStore(
+            World world, Plan.Workload plan, LongUnaryOperator termAt, Consumer<Violation> onViolation) {
         this.readsByLease = plan.readsByLease();
         this.readsConcurrently = plan.hasFiles();
         this.random = world.newRandom("consistency");
@@ -108,7 +109,7 @@ final class StateMachineStore implements Store {
         }
     }
 
-    void checkIsSame(SimulatedMachine machine, LocalMember member, List<LogEntry> committed) {
+    public void checkIsSame(SimulatedMachine machine, LocalMember member, List<LogEntry> committed) {
         CompletableFuture<KeyValueMachine.Answer> everything = member.machine(KeyValueMachine.TYPE)
                 .readAsync(KeyValueMachine.query(KeyValueMachine.EVERYTHING), Consistency.LOCAL);
         unanswered++;

@@ -6,7 +6,6 @@ import dev.pando.CompactionPolicy;
 import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
-import dev.pando.testkit.hosts.LastValue;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

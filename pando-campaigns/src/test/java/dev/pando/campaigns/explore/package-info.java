@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.campaigns.explore;
+
+import org.jspecify.annotations.NullMarked;

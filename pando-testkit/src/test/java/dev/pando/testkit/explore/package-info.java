@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pando.testkit.explore;
-
-import org.jspecify.annotations.NullMarked;
