@@ -16,7 +16,7 @@ import java.util.Objects;
  * any. Used on the state machine thread.
  */
 final class AppliedIndexes {
-    private final List<Index<?, ?>> declared;
+    private final List<IndexDefinition<?, ?>> declared;
     private final ObjectMapper mapper;
     private final HeapBudget budget;
 
@@ -31,7 +31,7 @@ final class AppliedIndexes {
     private boolean hasStateChanged = true;
 
     /** @param budget limits the memory of the findings */
-    AppliedIndexes(List<Index<?, ?>> declared, ObjectMapper mapper, HeapBudget budget) {
+    AppliedIndexes(List<IndexDefinition<?, ?>> declared, ObjectMapper mapper, HeapBudget budget) {
         this.declared = declared;
         this.mapper = mapper;
         this.budget = budget;
@@ -74,7 +74,7 @@ final class AppliedIndexes {
         Map<String, IndexState> states = IndexState.allIn(rows);
         List<OpenIndex<?, ?>> open = new ArrayList<>();
         for (String table :
-                declared.stream().map(index -> index.table.name()).distinct().toList()) {
+                declared.stream().map(index -> index.table().name()).distinct().toList()) {
             open.addAll(load(Objects.requireNonNull(codecs.get(table)), states, rows));
         }
         return new Indexes(open, states);
@@ -82,22 +82,22 @@ final class AppliedIndexes {
 
     private <K, V> List<OpenIndex<K, V>> load(TableCodec<K, V> codec, Map<String, IndexState> states, Rows rows) {
         List<IndexEntries<K, V>> indexes = indexesOf(codec.table()).stream()
-                .map(index -> IndexEntries.of(index, states.get(index.storedName), mapper))
+                .map(index -> IndexEntries.of(index, states.get(index.storedName()), mapper))
                 .toList();
         List<IndexFindings> findings = findingsOf(codec, indexes, rows);
         List<OpenIndex<K, V>> open = new ArrayList<>();
         for (int i = 0; i < indexes.size(); i++) {
             IndexEntries<K, V> entries = indexes.get(i);
-            open.add(OpenIndex.of(entries, states.get(entries.index().storedName), findings.get(i)));
+            open.add(OpenIndex.of(entries, states.get(entries.index().storedName()), findings.get(i)));
         }
         return open;
     }
 
     @SuppressWarnings("unchecked") // the indexes of a table have its type arguments
-    private <K, V> List<Index<K, V>> indexesOf(Table<K, V> table) {
+    private <K, V> List<IndexDefinition<K, V>> indexesOf(Table<K, V> table) {
         return declared.stream()
-                .filter(index -> index.table.equals(table))
-                .map(index -> (Index<K, V>) index)
+                .filter(index -> index.table().equals(table))
+                .map(index -> (IndexDefinition<K, V>) index)
                 .toList();
     }
 

@@ -32,12 +32,12 @@ final class BuiltInQueries {
     /** Leaves most of a member's query threads to the application. */
     private static final int MAX_BROWSING = 2;
 
-    private final Service service;
+    private final ServiceDefinition service;
     private final Collection<RequestStats> stats;
     private final Function<UUID, @Nullable UsedKey> keys;
     private final Semaphore browsing = new Semaphore(MAX_BROWSING);
 
-    BuiltInQueries(Service service, Collection<RequestStats> stats, Function<UUID, @Nullable UsedKey> keys) {
+    BuiltInQueries(ServiceDefinition service, Collection<RequestStats> stats, Function<UUID, @Nullable UsedKey> keys) {
         this.keys = keys;
         this.service = service;
         this.stats = stats;

@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes each of a service's commands as a {@link Frame}, and states their versions and roles. Thread-safe. */
-record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, JsonService.Source {
+record CommandCodec(ServiceDefinition service) implements LevelAwareCodec<Command<?>>, JsonService.Source {
     /** A command with its caller's request key. */
     record Keyed(RequestKey key, Command<?> command) implements Command<Object> {
         /** Returns the key of a decoded command, or null if it has none. */
@@ -148,7 +148,7 @@ record CommandCodec(Service service) implements LevelAwareCodec<Command<?>>, Jso
     }
 
     /** Returns the type of an encoded command, without running any of the application's code. */
-    static RequestType typeIn(Service service, byte[] encoded) {
+    static RequestType typeIn(ServiceDefinition service, byte[] encoded) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
         Frame.readForm(bytes, Frame.KEYED);
         return service.declarations().request(Frame.readName(bytes), Command.class);

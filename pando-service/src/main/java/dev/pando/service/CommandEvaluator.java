@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class CommandEvaluator<W> {
     private static final byte[] NO_CHANGES = {};
 
-    private final Handlers<W, ?> handlers;
-    private final Service service;
+    private final HandlerSet<W, ?> handlers;
+    private final ServiceDefinition service;
     private final EffectStore<W, ?> store;
     private final KeyTable keys;
     private final long timeoutNanos;
@@ -40,7 +40,7 @@ final class CommandEvaluator<W> {
             RequestType type, Command<?> command, @Nullable RequestKey key, int requiredVersion) {}
 
     CommandEvaluator(
-            Handlers<W, ?> handlers,
+            HandlerSet<W, ?> handlers,
             EffectStore<W, ?> store,
             KeyTable keys,
             long timeoutNanos,

@@ -39,7 +39,7 @@ final class DeadlineEvaluator<W, V> {
     private static final long MAX_BACKOFF_MS = 60_000;
 
     private final Deadlines<W, V> deadlines;
-    private final Service service;
+    private final ServiceDefinition service;
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
 
@@ -80,7 +80,7 @@ final class DeadlineEvaluator<W, V> {
 
     DeadlineEvaluator(
             Deadlines<W, V> deadlines,
-            Service service,
+            ServiceDefinition service,
             EffectStore<W, V> store,
             long timeoutNanos,
             OngoingFailures failures) {

@@ -13,7 +13,7 @@ import java.util.List;
 final class DeadlineKinds<W, V> {
     private final List<DeadlineEvaluator<W, V>> kinds;
 
-    DeadlineKinds(List<Deadlines<W, V>> all, Service service, EffectStore<W, V> store, long timeoutNanos) {
+    DeadlineKinds(List<Deadlines<W, V>> all, ServiceDefinition service, EffectStore<W, V> store, long timeoutNanos) {
         OngoingFailures failures = new OngoingFailures(Failure.Kind.DEADLINE);
         this.kinds = all.stream()
                 .map(deadlines -> new DeadlineEvaluator<>(deadlines, service, store, timeoutNanos, failures))

@@ -18,6 +18,11 @@ interface Deadlines<W, V> {
         static final Due NEVER = new Due(StateMachine.NO_DEADLINE, null);
     }
 
+    /** The application's handler of a deadline, which receives the due row or the current time. */
+    interface Handler<W, T> {
+        void handle(W state, T due, CommandContext context) throws Exception;
+    }
+
     /** Returns whether times count from the epoch. Otherwise they are in replicated time. */
     boolean areDates();
 
@@ -51,7 +56,7 @@ interface Deadlines<W, V> {
      *
      * @param handler receives the current time
      */
-    record Computed<W, V>(Store.Work<V, Long> nextMs, Handlers.VoidContextHandler<W, Long> handler, boolean areDates)
+    record Computed<W, V>(Store.Work<V, Long> nextMs, Handler<W, Long> handler, boolean areDates)
             implements Deadlines<W, V> {
         @Override
         public Due next(V state, byte @Nullable [] afterRow) throws Exception {

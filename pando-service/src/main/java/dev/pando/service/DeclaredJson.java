@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Describes and calls a service through JSON, with the types that it declares. Immutable. */
-record DeclaredJson(Service service) implements JsonService {
+record DeclaredJson(ServiceDefinition service) implements JsonService {
     @Override
     public String name() {
         return service.name();
@@ -88,7 +88,7 @@ record DeclaredJson(Service service) implements JsonService {
     }
 
     private record Calls(
-            Service service,
+            ServiceDefinition service,
             Member member,
             Machine<Command<?>, Outcome> machine,
             Queries<Query<?>, EncodedOutcome> queries)

@@ -17,7 +17,7 @@ final class DeliveryPlan {
     private static final long NEVER = StateMachine.NO_DEADLINE;
     private static final long UNDECIDED = -1;
 
-    private final Outbox<?> outbox;
+    private final OutboxRoute<?> outbox;
 
     /** The replicated time until which a former leader may still deliver. The first choice of a term decides it. */
     private long startAtMs = UNDECIDED;
@@ -38,7 +38,7 @@ final class DeliveryPlan {
 
     private long backoffMs;
 
-    DeliveryPlan(Outbox<?> outbox) {
+    DeliveryPlan(OutboxRoute<?> outbox) {
         this.outbox = outbox;
     }
 
@@ -69,7 +69,7 @@ final class DeliveryPlan {
         if (attempt.failure() == null && isRetry) {
             backoffMs = 0; // the receiver is back, so the messages that this pass has failed need not wait long
         }
-        if (attempt.failure() != null && outbox.isStrictlyOrdered) {
+        if (attempt.failure() != null && outbox.isStrictlyOrdered()) {
             backOff(nowMs);
         }
     }
@@ -93,14 +93,14 @@ final class DeliveryPlan {
     /** @param limit the most new messages, and the most retries */
     List<Waiting> choose(StoredOutboxes stored, int limit, long nowMs) {
         if (startAtMs == UNDECIDED) {
-            startAtMs = stored.hasMessages(outbox.name) ? nowMs + DeliveryLease.DURATION_MS : 0;
+            startAtMs = stored.hasMessages(outbox.name()) ? nowMs + DeliveryLease.DURATION_MS : 0;
         }
         if (nowMs < startAtMs) {
             return List.of();
         }
-        failedThrough = stored.failedThrough(outbox.name);
+        failedThrough = stored.failedThrough(outbox.name());
         boolean hasFailed = failedThrough > 0
-                && !stored.waiting(outbox.name, 0, failedThrough, 1).isEmpty();
+                && !stored.waiting(outbox.name(), 0, failedThrough, 1).isEmpty();
         if (!hasFailed) {
             passNumber = 0;
             passAtMs = NEVER;
@@ -108,12 +108,12 @@ final class DeliveryPlan {
         } else if (passAtMs == NEVER) {
             backOff(nowMs);
         }
-        if (outbox.isStrictlyOrdered) {
+        if (outbox.isStrictlyOrdered()) {
             boolean isBackingOff = hasFailed && nowMs < passAtMs;
-            return isBackingOff ? noteNew(List.of()) : noteNew(stored.waiting(outbox.name, 0, Long.MAX_VALUE, limit));
+            return isBackingOff ? noteNew(List.of()) : noteNew(stored.waiting(outbox.name(), 0, Long.MAX_VALUE, limit));
         }
         List<Waiting> messages =
-                new ArrayList<>(noteNew(stored.waiting(outbox.name, failedThrough, Long.MAX_VALUE, limit)));
+                new ArrayList<>(noteNew(stored.waiting(outbox.name(), failedThrough, Long.MAX_VALUE, limit)));
         if (nowMs >= passAtMs) {
             messages.addAll(continuePass(stored, limit, nowMs));
         }
@@ -129,7 +129,7 @@ final class DeliveryPlan {
         if (passNumber == 0) {
             passEndNumber = failedThrough;
         }
-        List<Waiting> retries = stored.waiting(outbox.name, passNumber, passEndNumber, limit);
+        List<Waiting> retries = stored.waiting(outbox.name(), passNumber, passEndNumber, limit);
         if (retries.isEmpty()) {
             backOff(nowMs);
         }

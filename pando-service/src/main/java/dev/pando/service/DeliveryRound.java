@@ -78,7 +78,7 @@ final class DeliveryRound implements SideTask {
             if (failure != null && message.failures() > 0) {
                 failedRetryNanos += clock.getAsLong() - attempt.startNanos;
             }
-            boolean holdsUpLaterOnes = failure != null && route.outbox().isStrictlyOrdered;
+            boolean holdsUpLaterOnes = failure != null && route.isStrictlyOrdered();
             if (holdsUpLaterOnes || failedRetryNanos >= MAX_FAILED_RETRY_NANOS) {
                 return;
             }

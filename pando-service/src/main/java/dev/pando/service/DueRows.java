@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Deadlines that are the rows of a table. The state is always a transaction of the service's {@link Tables}. */
-record DueRows<W, V, K, T>(Table<K, T> table, Handlers.VoidContextHandler<W, Map.Entry<K, T>> handler)
+/** Deadlines that are the rows of a table. The state is always a transaction of the service's tables. */
+record DueRows<W, V, K, T>(Table<K, T> table, KeyCodec<K> keys, Deadlines.Handler<W, Map.Entry<K, T>> handler)
         implements Deadlines<W, V> {
     @Override
     public boolean areDates() {
@@ -22,14 +22,14 @@ record DueRows<W, V, K, T>(Table<K, T> table, Handlers.VoidContextHandler<W, Map
     public Due next(V state, byte @Nullable [] afterRow) {
         TableReader transaction = (TableReader) state;
         transaction.open(table);
-        byte[] start = table.keys().start();
+        byte[] start = keys.start();
         byte[] from = afterRow == null ? start : KeyCodec.endOf(afterRow);
         Iterator<Row> rows = transaction.scanRows(from, KeyCodec.endOf(start), /* isDescending= */ false);
         if (!rows.hasNext()) {
             return Due.NEVER;
         }
         byte[] key = rows.next().key();
-        return new Due(StoredAgenda.epochMsOf(table.keys().firstInstantOf(key)), key);
+        return new Due(StoredAgenda.epochMsOf(keys.firstInstantOf(key)), key);
     }
 
     @Override

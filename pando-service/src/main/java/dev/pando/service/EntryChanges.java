@@ -38,7 +38,7 @@ final class EntryChanges<K, V> {
         if (Arrays.equals(old, entry)) {
             return;
         }
-        if (prefix != null && index.index().isUnique) {
+        if (prefix != null && index.index().isUnique()) {
             requireUnique(index, prefix);
         }
         if (old != null) {

@@ -41,7 +41,7 @@ final class EntrySearch<K, V> implements Iterator<Row> {
         Comparator<byte[]> ascending = Arrays::compareUnsigned;
         this.transaction = transaction;
         this.rows = transaction.rows();
-        this.codec = transaction.open(entries.index().table);
+        this.codec = transaction.open(entries.index().table());
         this.entries = entries;
         this.lowest = lowest;
         this.end = end;

@@ -126,7 +126,7 @@ final class ErrorType implements Declarations.Declared {
         parts.forEach((field, part) -> {
             Object value = failure.fields().get(field);
             if (value instanceof Uncopied uncopied) {
-                throw MachineClient.undecodable(uncopied.reason());
+                throw Outcome.undecodable(uncopied.reason());
             }
             Object received =
                     value == null ? part.property().absentValue() : part.json().copyForCaller(value);

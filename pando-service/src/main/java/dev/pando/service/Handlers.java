@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,13 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class Handlers<W, V> {
     private final Service service;
     private final Placement<W, V> placement;
-    private final Map<Class<?>, ContextHandler<W, Object, ?>> commands;
-    private final Map<Class<?>, Handler<V, Object, ?>> queries;
-    private final Later<W, V> later;
-
-    /** The work that no caller starts. */
-    private record Later<W, V>(
-            @Nullable Deadlines<W, V> deadlines, List<Schedules.Job> jobs, List<OutboxRoute<?>> outboxes) {}
+    private final HandlerSet<W, V> set;
 
     /** Handles a command or a query. */
     @FunctionalInterface
@@ -74,26 +66,18 @@ public final class Handlers<W, V> {
         void handle(S state, C command, CommandContext context) throws Exception;
     }
 
-    /** Registers the state machine that keeps the state on the heap, or the one that keeps it in a store. */
-    interface Placement<W, V> {
-        RaftOptions register(RaftOptions options, Handlers<W, V> handlers);
-    }
-
     Handlers(Service service, Placement<W, V> placement) {
-        this(service, placement, Map.of(), Map.of(), new Later<>(null, List.of(), List.of()));
+        this(service, placement, HandlerSet.empty(service.definition()));
     }
 
-    private Handlers(
-            Service service,
-            Placement<W, V> placement,
-            Map<Class<?>, ContextHandler<W, Object, ?>> commands,
-            Map<Class<?>, Handler<V, Object, ?>> queries,
-            Later<W, V> later) {
+    private Handlers(Service service, Placement<W, V> placement, HandlerSet<W, V> set) {
         this.service = service;
         this.placement = placement;
-        this.commands = commands;
-        this.queries = queries;
-        this.later = later;
+        this.set = set;
+    }
+
+    private Handlers<W, V> with(HandlerSet<W, V> changed) {
+        return new Handlers<>(service, placement, changed);
     }
 
     public Service service() {
@@ -126,26 +110,15 @@ public final class Handlers<W, V> {
         });
     }
 
-    private Handlers<W, V> withCommand(Class<?> type, ContextHandler<W, Object, @Nullable Object> handler) {
-        return new Handlers<>(service, placement, adding(commands, type, handler), queries, later);
+    private Handlers<W, V> withCommand(Class<?> type, HandlerSet.CommandHandler<W> handler) {
+        return with(set.withCommand(type, handler));
     }
 
     /** @throws IllegalArgumentException if the query is not declared, or already has a handler */
     public <Q extends Query<R>, R extends @Nullable Object> Handlers<W, V> onQuery(
             Class<Q> type, Handler<V, Q, R> handler) {
         Objects.requireNonNull(handler, "handler");
-        Handler<V, Object, R> untyped = (state, query) -> handler.handle(state, type.cast(query));
-        return new Handlers<>(service, placement, commands, adding(queries, type, untyped), later);
-    }
-
-    private <H> Map<Class<?>, H> adding(Map<Class<?>, H> handlers, Class<?> type, H handler) {
-        RequestType declared = service.declarations().request(type);
-        if (handlers.containsKey(type)) {
-            throw new IllegalArgumentException("The " + declared + " already has a handler.");
-        }
-        Map<Class<?>, H> more = new HashMap<>(handlers);
-        more.put(type, handler);
-        return more;
+        return with(set.withQuery(type, (state, query) -> handler.handle(state, type.cast(query))));
     }
 
     /**
@@ -181,14 +154,7 @@ public final class Handlers<W, V> {
 
     private Handlers<W, V> withJob(String id, Recurrence times, Command<?> command) {
         StoredAgenda.checkId(Objects.requireNonNull(id, "id"));
-        RequestType unused = service.declarations().request(command.getClass());
-        if (later.jobs.stream().anyMatch(job -> job.id().equals(id))) {
-            throw new IllegalArgumentException("The job '" + id + "' needs an id of its own.");
-        }
-        List<Schedules.Job> jobs = new ArrayList<>(later.jobs);
-        jobs.add(new Schedules.Job(id, times, command));
-        return new Handlers<>(
-                service, placement, commands, queries, new Later<>(later.deadlines, jobs, later.outboxes));
+        return with(set.withJob(new Job(id, times, command)));
     }
 
     /**
@@ -209,13 +175,13 @@ public final class Handlers<W, V> {
     public <M> Handlers<W, V> onOutbox(Outbox<M> outbox, Outbox.NumberedDelivery<M> delivery) {
         requireTransactional("onOutbox()");
         Objects.requireNonNull(delivery, "delivery");
-        if (later.outboxes.stream().anyMatch(route -> route.outbox().name.equals(outbox.name))) {
+        if (set.outboxes().stream().anyMatch(route -> route.name().equals(outbox.name))) {
             throw new IllegalArgumentException("The " + outbox + " already has a delivery.");
         }
-        List<OutboxRoute<?>> routes = new ArrayList<>(later.outboxes);
-        routes.add(new OutboxRoute<>(
-                outbox, new RowJson<>(outbox.type, service.declarations().mapper()), delivery));
-        return new Handlers<>(service, placement, commands, queries, new Later<>(later.deadlines, later.jobs, routes));
+        RowJson<M> json =
+                new RowJson<>(outbox.type, set.service().declarations().mapper());
+        return with(set.withOutbox(
+                new OutboxRoute<>(outbox, outbox.name, outbox.maxMessages, outbox.isStrictlyOrdered, json, delivery)));
     }
 
     private void requireTransactional(String method) {
@@ -244,14 +210,20 @@ public final class Handlers<W, V> {
     public <K, T> Handlers<W, V> onDue(Table<K, T> table, VoidContextHandler<W, Map.Entry<K, T>> handler) {
         Objects.requireNonNull(table, "table");
         Objects.requireNonNull(handler, "handler");
-        if (!(placement instanceof TransactionalPlacement<W, V> current && current.hasTable(table))) {
-            throw Tables.notDeclared(table);
+        if (!hasTable(table)) {
+            throw TableCodec.notDeclared(table);
         }
         if (!table.keys().startsWithInstant()) {
             throw new IllegalArgumentException("The rows of " + table + " cannot be deadlines. Its key must be an"
                     + " Instant, or a record that starts with one, such as record Due(Instant time, String id).");
         }
-        return withDeadlines(new DueRows<>(table, handler));
+        return withDeadlines(new DueRows<>(table, table.keys(), handler::handle));
+    }
+
+    private boolean hasTable(Table<?, ?> table) {
+        return placement instanceof TransactionalPlacement<W, V> current
+                && current.provider() instanceof Tables.Provider tables
+                && tables.has(table);
     }
 
     /**
@@ -301,11 +273,7 @@ public final class Handlers<W, V> {
     }
 
     private Handlers<W, V> withDeadlines(Deadlines<W, V> added) {
-        if (later.deadlines != null) {
-            throw new IllegalArgumentException("Service '" + service.name() + "' already has a handler for deadlines."
-                    + " Handle all kinds of deadlines in that one.");
-        }
-        return new Handlers<>(service, placement, commands, queries, new Later<>(added, later.jobs, later.outboxes));
+        return with(set.withDeadlines(added));
     }
 
     /**
@@ -326,7 +294,7 @@ public final class Handlers<W, V> {
                     + " timeout, implement it with Service.transactional().");
         }
         Placement<W, V> changed = new TransactionalPlacement<>(current.provider(), timeout);
-        return new Handlers<>(service, changed, commands, queries, later);
+        return new Handlers<>(service, changed, set);
     }
 
     /**
@@ -337,16 +305,16 @@ public final class Handlers<W, V> {
     public RaftOptions register(RaftOptions options) {
         boolean isShared = placement instanceof TransactionalPlacement<W, V> current
                 && current.provider().isShared();
-        List<String> missing = service.declarations().requests().stream()
+        List<String> missing = set.service().declarations().requests().stream()
                 .filter(request -> !(isShared && request.isOfStore()))
-                .filter(request -> !commands.containsKey(request.type()) && !queries.containsKey(request.type()))
+                .filter(request -> !set.handles(request))
                 .map(RequestType::toString)
                 .toList();
         if (!missing.isEmpty()) {
             throw new IllegalStateException("Service '" + service.name() + "' has no handler for "
                     + String.join(", ", missing) + ". Add each with onCommand() or onQuery().");
         }
-        return placement.register(Objects.requireNonNull(options, "options"), this);
+        return placement.register(Objects.requireNonNull(options, "options"), set);
     }
 
     /** Returns the state machine that {@link #register} adds, for the testkit's {@code MachineSimulation.of}. */
@@ -356,23 +324,7 @@ public final class Handlers<W, V> {
                 register(Raft.options()).machines().get(0);
     }
 
-    ContextHandler<W, Object, ?> ofCommand(RequestType command) {
-        return Objects.requireNonNull(commands.get(command.type()));
-    }
-
-    Handler<V, Object, ?> ofQuery(RequestType query) {
-        return Objects.requireNonNull(queries.get(query.type()));
-    }
-
-    @Nullable Deadlines<W, V> deadlines() {
-        return later.deadlines;
-    }
-
-    List<Schedules.Job> jobs() {
-        return later.jobs;
-    }
-
-    List<OutboxRoute<?>> outboxes() {
-        return later.outboxes;
+    HandlerSet<W, V> set() {
+        return set;
     }
 }

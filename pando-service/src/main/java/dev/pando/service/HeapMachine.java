@@ -21,7 +21,7 @@ final class HeapMachine<S> extends ServiceMachine<S, S> implements AutoCloseable
     private final transient HeapKeys keys = new HeapKeys(KeyBudget.OF_PROCESS);
     private S state;
 
-    HeapMachine(Handlers<S, S> handlers, S state, StateFormat<S> format) {
+    HeapMachine(HandlerSet<S, S> handlers, S state, StateFormat<S> format) {
         super(handlers);
         this.state = state;
         this.format = format;

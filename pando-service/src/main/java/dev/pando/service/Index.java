@@ -21,9 +21,9 @@ public final class Index<K, V> {
     /** The name under which the entries are stored, which no table can have. */
     final String storedName;
 
-    final KeyCodec<Object> keys;
-    final Function<? super V, ? extends @Nullable Object> function;
-    final boolean isUnique;
+    private final KeyCodec<Object> keys;
+    private final Function<? super V, ? extends @Nullable Object> function;
+    private final boolean isUnique;
 
     Index(
             Table<K, V> table,
@@ -41,6 +41,10 @@ public final class Index<K, V> {
     /** Returns a copy under which a write fails with {@link CommandRejectedException} if another row has its index key. */
     public Index<K, V> unique() {
         return new Index<>(table, storedName, keys, function, /* isUnique= */ true);
+    }
+
+    IndexDefinition<K, V> definition() {
+        return new IndexDefinition<>(this, table, table.keys(), storedName, keys, function, isUnique);
     }
 
     @Override

@@ -138,7 +138,7 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
 
     private <K, V> IndexState continuePass(OpenIndex<K, V> index, TableWriter transaction) {
         Pass pass = Objects.requireNonNull(index.nextPass());
-        TableCodec<K, V> codec = transaction.open(index.index().table);
+        TableCodec<K, V> codec = transaction.open(index.index().table());
         byte[] start =
                 pass.step() == Step.PRUNE ? index.keys().start() : codec.keys().start();
         Iterator<Row> rows =
@@ -185,7 +185,7 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
                 ? IndexEntries.decodeOrNull(codec, row.key(), row.value())
                 : codec.decode(row.key(), row.value()).value();
         byte[] prefix = value == null ? null : prefixOf(index.entries(), row.key(), value);
-        if (prefix == null || !index.index().isUnique) {
+        if (prefix == null || !index.index().isUnique()) {
             return;
         }
         byte[] other = transaction.findDuplicate(index, prefix, row.key());

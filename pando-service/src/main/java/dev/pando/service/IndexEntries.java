@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shape the form of this release's index keys
  */
-record IndexEntries<K, V>(Index<K, V> index, KeyCodec<Object> keys, KeyShape shape) {
+record IndexEntries<K, V>(IndexDefinition<K, V> index, KeyCodec<Object> keys, KeyShape shape) {
     /** The value of every entry. A stored value is JSON. */
     static final byte[] VALUE = {'1'};
 
     /** Encodes the keys as the stored entries do, unless those have another type. */
-    static <K, V> IndexEntries<K, V> of(Index<K, V> index, @Nullable IndexState stored, ObjectMapper mapper) {
+    static <K, V> IndexEntries<K, V> of(IndexDefinition<K, V> index, @Nullable IndexState stored, ObjectMapper mapper) {
         KeyShape recorded = stored == null ? null : stored.key();
-        KeyShape.Bound<Object> bound = KeyShape.bind(index.keys, mapper, recorded);
+        KeyShape.Bound<Object> bound = KeyShape.bind(index.keys(), mapper, recorded);
         if (recorded != null && !continues(bound.shape(), recorded)) {
-            bound = KeyShape.bind(index.keys, mapper, null);
+            bound = KeyShape.bind(index.keys(), mapper, null);
         }
         return new IndexEntries<>(index, bound.codec(), bound.shape());
     }
@@ -37,12 +37,12 @@ record IndexEntries<K, V>(Index<K, V> index, KeyCodec<Object> keys, KeyShape sha
 
     /** Returns the start of a value's entry; null if the index leaves it out. Throws what the function throws. */
     byte @Nullable [] prefixOf(V value) {
-        Object key = index.function.apply(value);
+        Object key = index.function().apply(value);
         return key == null ? null : keys.encode(key);
     }
 
     byte[] entryOf(byte[] prefix, byte[] rowKey) {
-        return joined(prefix, rowKey, index.table.keys().start().length);
+        return joined(prefix, rowKey, index.tableKeys().start().length);
     }
 
     /** Returns the entry of a row that is already stored; null if the function returns null for it, or throws. */
@@ -52,7 +52,7 @@ record IndexEntries<K, V>(Index<K, V> index, KeyCodec<Object> keys, KeyShape sha
     }
 
     byte[] rowKeyOf(byte[] entry) {
-        return joined(index.table.keys().start(), entry, keys.lengthOfKeyIn(entry));
+        return joined(index.tableKeys().start(), entry, keys.lengthOfKeyIn(entry));
     }
 
     /** Like {@link #rowKeyOf}, for an entry that another release may have written. Null if its key has another type. */

@@ -31,13 +31,13 @@ final class Indexes {
         this.open = open;
         this.stored = stored;
         List<String> declared =
-                open.stream().map(index -> index.index().storedName).toList();
+                open.stream().map(index -> index.index().storedName()).toList();
         this.undeclared = stored.keySet().stream()
                 .filter(name -> !declared.contains(name))
                 .toList();
         this.hasWork = !undeclared.isEmpty() || open.stream().anyMatch(OpenIndex::hasWork);
         undeclared.forEach(name -> unrecorded.put(name, IndexState.OUTDATED));
-        open.forEach(index -> unrecorded.put(index.index().storedName, index.state()));
+        open.forEach(index -> unrecorded.put(index.index().storedName(), index.state()));
         unrecorded.entrySet().removeIf(own -> own.getValue().equals(stored.get(own.getKey())));
     }
 
@@ -46,7 +46,8 @@ final class Indexes {
         Map<String, IndexState> states = IndexState.allIn(rows);
         return new Indexes(
                 open.stream()
-                        .<OpenIndex<?, ?>>map(index -> index.in(states.get(index.index().storedName)))
+                        .<OpenIndex<?, ?>>map(
+                                index -> index.in(states.get(index.index().storedName())))
                         .toList(),
                 states);
     }
@@ -75,7 +76,7 @@ final class Indexes {
     <K, V> List<OpenIndex<K, V>> of(Table<K, V> table) {
         List<OpenIndex<K, V>> found = List.of();
         for (OpenIndex<?, ?> index : open) {
-            if (index.index().table.equals(table)) {
+            if (index.index().table().equals(table)) {
                 found = found.isEmpty() ? new ArrayList<>() : found;
                 found.add((OpenIndex<K, V>) index);
             }
@@ -83,9 +84,10 @@ final class Indexes {
         return found;
     }
 
+    @SuppressWarnings("unchecked") // the open index is that of the same declaration
     <K, V> OpenIndex<K, V> find(Index<K, V> index) {
-        return of(index.table).stream()
-                .filter(known -> known.index().equals(index))
+        return (OpenIndex<K, V>) open.stream()
+                .filter(known -> known.index().declared().equals(index))
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException("The service does not have this " + index
                         + ". Keep the Index in one constant, and pass it to Tables.indexes()."));

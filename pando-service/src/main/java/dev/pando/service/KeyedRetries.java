@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a rejected retry the first outcome of its command, by a {@link KeyLookup}. Immutable. */
-record KeyedRetries(Service service, Queries<Query<?>, EncodedOutcome> queries) {
+record KeyedRetries(ServiceDefinition service, Queries<Query<?>, EncodedOutcome> queries) {
     /**
      * Returns the first outcome of a command whose blocking call has failed, or throws.
      *

@@ -18,7 +18,7 @@ import java.util.UUID;
 final class LeaderAgenda<W, V> {
     final Schedules<W, V> schedules;
 
-    private final Handlers<W, V> handlers;
+    private final HandlerSet<W, V> handlers;
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
     private final OngoingFailures failures = new OngoingFailures(Failure.Kind.OUTBOX);
@@ -28,7 +28,7 @@ final class LeaderAgenda<W, V> {
     /** Whether the next batch must look for messages in outboxes that this release lacks. */
     private boolean mustFindStranded;
 
-    LeaderAgenda(Handlers<W, V> handlers, EffectStore<W, V> store, long timeoutNanos) {
+    LeaderAgenda(HandlerSet<W, V> handlers, EffectStore<W, V> store, long timeoutNanos) {
         this.handlers = handlers;
         this.store = store;
         this.timeoutNanos = timeoutNanos;
@@ -131,8 +131,8 @@ final class LeaderAgenda<W, V> {
                     .orElseThrow(() -> new IllegalArgumentException("Nothing delivers the messages of this " + outbox
                             + ". Keep the Outbox in one constant, and pass it to Handlers.onOutbox()."));
             String json = new String(route.json().encode(message, run::checkLimits), UTF_8);
-            pumps.stream().filter(pump -> pump.serves(outbox.name)).forEach(OutboxPump::onSent);
-            return new Message(outbox.name, outbox.maxMessages, randomId(), json);
+            pumps.stream().filter(pump -> pump.serves(route.name())).forEach(OutboxPump::onSent);
+            return new Message(route.name(), route.maxMessages(), randomId(), json);
         }
 
         /** Has the bits of version 4. */

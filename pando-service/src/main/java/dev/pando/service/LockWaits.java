@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Submits a command, and submits it again while it is {@link LockedOut}. A later command could overtake it meanwhile,
  * so in a service with a write lock, each command of a thread starts only once its earlier ones have ended. Immutable.
  */
-record LockWaits(Service service, Machine<Command<?>, Outcome> machine, Queries<Query<?>, EncodedOutcome> queries) {
+record LockWaits(
+        ServiceDefinition service, Machine<Command<?>, Outcome> machine, Queries<Query<?>, EncodedOutcome> queries) {
     private static final Query<?> TURN = new QueryCodec.OfTool(BuiltIn.awaitTurn());
 
     /** Bounds the commands of the process that wait for earlier ones, which the member has not counted yet. */

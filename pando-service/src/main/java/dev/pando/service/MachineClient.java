@@ -21,18 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Calls a service through the handle of its state machine, and turns outcomes into results and errors. Immutable. */
 final class MachineClient implements ServiceClient {
-    private final Service service;
+    private final ServiceDefinition service;
     private final Machine<Command<?>, Outcome> machine;
     private final Queries<Query<?>, EncodedOutcome> queries;
     private final LockWaits commands;
     private final KeyedRetries retries;
     private final @Nullable RequestKeying key;
 
-    MachineClient(Service service, Machine<Command<?>, Outcome> machine) {
+    MachineClient(ServiceDefinition service, Machine<Command<?>, Outcome> machine) {
         this(service, machine, null);
     }
 
-    private MachineClient(Service service, Machine<Command<?>, Outcome> machine, @Nullable RequestKeying key) {
+    private MachineClient(
+            ServiceDefinition service, Machine<Command<?>, Outcome> machine, @Nullable RequestKeying key) {
         this.service = service;
         this.machine = machine;
         this.queries = machine.queries(service.queries());
@@ -181,7 +182,7 @@ final class MachineClient implements ServiceClient {
         try {
             return service.declarations().request(request.getClass()).result().decode(result.frozen);
         } catch (IllegalArgumentException e) {
-            throw undecodable(e);
+            throw Outcome.undecodable(e);
         }
     }
 
@@ -197,13 +198,8 @@ final class MachineClient implements ServiceClient {
         try {
             return service.type().results().decode(json);
         } catch (IllegalArgumentException e) {
-            throw undecodable(e);
+            throw Outcome.undecodable(e);
         }
-    }
-
-    static OutcomeUnknownException undecodable(IllegalArgumentException cause) {
-        return new OutcomeUnknownException(
-                "The command was applied, but its result cannot be decoded. " + cause.getMessage(), cause);
     }
 
     private RuntimeException exceptionOf(Outcome.Failure failure) {

@@ -20,7 +20,7 @@ record OpenIndex<K, V>(IndexEntries<K, V> entries, IndexState state, IndexFindin
         KeyShape recorded = stored == null ? null : stored.key();
         boolean hasSameKeys = recorded != null && IndexEntries.continues(shape, recorded);
         IndexState state = stored != null && hasSameKeys && !findings.hasUncorrectableRow()
-                ? stored.takenOverBy(shape, entries.index().isUnique)
+                ? stored.takenOverBy(shape, entries.index().isUnique())
                 : IndexState.unbuilt(shape);
         return new OpenIndex<>(entries, state, findings);
     }
@@ -29,7 +29,7 @@ record OpenIndex<K, V>(IndexEntries<K, V> entries, IndexState state, IndexFindin
         return of(entries, stored, findings);
     }
 
-    Index<K, V> index() {
+    IndexDefinition<K, V> index() {
         return entries.index();
     }
 
@@ -38,7 +38,7 @@ record OpenIndex<K, V>(IndexEntries<K, V> entries, IndexState state, IndexFindin
     }
 
     byte[] stateKey() {
-        return IndexState.TABLE.encode(index().storedName);
+        return IndexState.TABLE.encode(index().storedName());
     }
 
     boolean isComplete() {
@@ -70,11 +70,11 @@ record OpenIndex<K, V>(IndexEntries<K, V> entries, IndexState state, IndexFindin
     }
 
     Step verification() {
-        return index().isUnique ? Step.VERIFY_UNIQUE : Step.VERIFY;
+        return index().isUnique() ? Step.VERIFY_UNIQUE : Step.VERIFY;
     }
 
     private boolean becomesUnique() {
-        return index().isUnique && !state.isUnique();
+        return index().isUnique() && !state.isUnique();
     }
 
     /** Returns the protocol level that the next work needs. */
@@ -85,6 +85,6 @@ record OpenIndex<K, V>(IndexEntries<K, V> entries, IndexState state, IndexFindin
     }
 
     IndexState completed() {
-        return new IndexState(IndexState.Phase.COMPLETE, "", index().isUnique, entries.shape(), null);
+        return new IndexState(IndexState.Phase.COMPLETE, "", index().isUnique(), entries.shape(), null);
     }
 }

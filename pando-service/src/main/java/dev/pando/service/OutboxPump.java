@@ -34,7 +34,7 @@ final class OutboxPump<W, V> {
 
     private final OutboxRoute<?> route;
     private final String name;
-    private final Service service;
+    private final ServiceDefinition service;
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
     private final OngoingFailures failures;
@@ -58,7 +58,7 @@ final class OutboxPump<W, V> {
 
     OutboxPump(
             OutboxRoute<?> route,
-            Service service,
+            ServiceDefinition service,
             EffectStore<W, V> store,
             long timeoutNanos,
             OngoingFailures failures,
@@ -66,11 +66,11 @@ final class OutboxPump<W, V> {
         this.failures = failures;
         this.lease = lease;
         this.route = route;
-        this.name = route.outbox().name;
+        this.name = route.name();
         this.service = service;
         this.store = store;
         this.timeoutNanos = timeoutNanos;
-        this.plan = new DeliveryPlan(route.outbox());
+        this.plan = new DeliveryPlan(route);
     }
 
     boolean serves(String outbox) {
@@ -165,7 +165,7 @@ final class OutboxPump<W, V> {
     }
 
     private void reportFailure(TransactionBatch batch, Throwable cause) {
-        String laterOnes = route.outbox().isStrictlyOrdered ? "wait" : "continue";
+        String laterOnes = route.isStrictlyOrdered() ? "wait" : "continue";
         String summary = "A delivery from " + route.outbox() + " of " + service + " failed. Later messages " + laterOnes
                 + ", and the leader retries it. Correct the receiver or the delivery's code.";
         failures.report(this, batch, summary, cause);

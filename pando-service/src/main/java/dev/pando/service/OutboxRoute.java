@@ -6,8 +6,14 @@ import dev.pando.service.agenda.StoredOutboxes;
 import dev.pando.service.values.RowJson;
 import java.util.Set;
 
-/** An outbox, with the encoding of its messages and the code that delivers them. Immutable. */
-record OutboxRoute<M>(Outbox<M> outbox, RowJson<M> json, Outbox.NumberedDelivery<M> delivery) {
+/** An outbox, with its settings, the encoding of its messages and the code that delivers them. Immutable. */
+record OutboxRoute<M>(
+        Outbox<M> outbox,
+        String name,
+        int maxMessages,
+        boolean isStrictlyOrdered,
+        RowJson<M> json,
+        Outbox.NumberedDelivery<M> delivery) {
     /** A message with a field that this release lacks waits, because that field may have been renamed. */
     void deliver(StoredOutboxes.Waiting message) throws Exception {
         RowJson.Decoded<M> decoded = json.decodeMessage(message.json().getBytes(UTF_8));

@@ -2,6 +2,7 @@ package dev.pando.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.OutcomeUnknownException;
 import dev.pando.internal.evolution.EncodedEarly;
 import dev.pando.internal.evolution.EncodedResult;
 import dev.pando.service.tools.Inexact;
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What a service's state machine returns for a command or a query. {@link OutcomeJson} encodes it. */
 sealed interface Outcome {
+    static OutcomeUnknownException undecodable(IllegalArgumentException cause) {
+        return new OutcomeUnknownException(
+                "The command was applied, but its result cannot be decoded. " + cause.getMessage(), cause);
+    }
+
     /** What a handler has returned. */
     final class Result implements Outcome, EncodedEarly {
         /** The declared name of the request. */

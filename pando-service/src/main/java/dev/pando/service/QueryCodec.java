@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes each of a service's queries as a {@link Frame}. Thread-safe. */
-record QueryCodec(Service service) implements Codec<Query<?>>, JsonService.Source {
+record QueryCodec(ServiceDefinition service) implements Codec<Query<?>>, JsonService.Source {
     /** A query that has no result while its outcome has the checksum that its caller already knows. */
     record Changed(long knownChecksum, Query<?> query) implements Query<Object> {
         @Override

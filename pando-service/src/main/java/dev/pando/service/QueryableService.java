@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * for {@link #run}. The testkit compares the fields of state machines, so those that hold no state are transient.
  */
 abstract class QueryableService<V> implements StateMachine<Command<?>, Outcome>, Queryable<Query<?>, EncodedOutcome> {
-    private final transient Handlers<?, V> handlers;
-    private final transient Service service;
+    private final transient HandlerSet<?, V> handlers;
+    private final transient ServiceDefinition service;
     private final transient Map<String, RequestStats> stats = new LinkedHashMap<>();
     private final transient BuiltInQueries builtIns;
 
-    QueryableService(Handlers<?, V> handlers) {
+    QueryableService(HandlerSet<?, V> handlers) {
         this.handlers = handlers;
         this.service = handlers.service();
         service.declarations().requests().forEach(request -> stats.put(request.name(), new RequestStats(request)));

@@ -18,12 +18,12 @@ record RequestKeying(UUID id, @Nullable String request) {
 
     /** Decodes a command that a person has typed, and attaches the key if there is one. */
     static Command<?> typedCommand(
-            Service service, RequestType type, byte[] json, @Nullable String key, boolean isRounded) {
+            ServiceDefinition service, RequestType type, byte[] json, @Nullable String key, boolean isRounded) {
         Command<?> command = (Command<?>) type.decodeTyped(json, isRounded);
         return key == null ? command : of(key).apply(service, type, command);
     }
 
-    Command<?> apply(Service service, RequestType type, Command<?> command) {
+    Command<?> apply(ServiceDefinition service, RequestType type, Command<?> command) {
         long content = request == null ? type.body().fingerprint(command) : Fingerprint.ofText(request);
         long fingerprint = Fingerprint.ofCommand(type.name(), content);
         return new CommandCodec.Keyed(new RequestKey(id, fingerprint, service.keyLimits()), command);

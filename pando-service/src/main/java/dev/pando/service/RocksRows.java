@@ -129,7 +129,7 @@ final class RocksRows implements RowStore {
 
     @Override
     public void write(List<Row> changes) {
-        store.write(batch -> {
+        store.update(RocksWork.NO_CONTEXT, batch -> {
             for (Row change : changes) {
                 if (change.isDeletion()) {
                     batch.delete(change.key());

@@ -47,10 +47,6 @@ public final class RocksStore implements Store<RocksBatch, RocksReader> {
 
     @Override
     public <T> T update(CommandContext context, Work<RocksBatch, T> work) {
-        return write(work);
-    }
-
-    <T> T write(Work<RocksBatch, T> work) {
         return database.write(work);
     }
 

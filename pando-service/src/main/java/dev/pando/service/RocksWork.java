@@ -17,7 +17,7 @@ import org.rocksdb.Options;
  * runs it directly, so it needs neither the codecs nor the context that its superclass asks for.
  */
 final class RocksWork extends RocksStateMachine<Store.Work<RocksBatch, ?>, Object, Store.Work<RocksReader, ?>, Object> {
-    private static final CommandContext NO_CONTEXT = new NoContext(0, 0, new SplittableRandom(0));
+    static final CommandContext NO_CONTEXT = new NoContext(0, 0, new SplittableRandom(0));
 
     private record NoContext(long index, long timeMs, RandomGenerator random) implements CommandContext {}
 

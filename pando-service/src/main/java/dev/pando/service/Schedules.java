@@ -29,8 +29,8 @@ final class Schedules<W, V> implements Deadlines<W, V> {
 
     private static final Comparator<StoredAgenda.Due> BY_POSITION = Comparator.comparing(StoredAgenda.Due::position);
 
-    private final Handlers<W, V> handlers;
-    private final Service service;
+    private final HandlerSet<W, V> handlers;
+    private final ServiceDefinition service;
     private final EffectStore<W, V> store;
 
     /** False once this term's first search has found nothing, until a handler schedules a command. */
@@ -60,11 +60,9 @@ final class Schedules<W, V> implements Deadlines<W, V> {
     /** For each job whose last run lies in the future, when this leader first saw that. */
     private final Map<String, Long> wrongClockSeenMs = new HashMap<>();
 
-    record Job(String id, Recurrence times, Command<?> command) {}
-
     private record Running(CommandContext context, long timeMs, boolean wasBackdated) {}
 
-    Schedules(Handlers<W, V> handlers, EffectStore<W, V> store) {
+    Schedules(HandlerSet<W, V> handlers, EffectStore<W, V> store) {
         this.handlers = handlers;
         this.service = handlers.service();
         this.store = store;
@@ -168,9 +166,9 @@ final class Schedules<W, V> implements Deadlines<W, V> {
 
     /** A new job is due at once, but only to note the time from which it counts. */
     private StoredAgenda.Due dueOf(Job job, StoredAgenda agenda) {
-        OptionalLong lastMs = agenda.lastRunMs(job.id);
-        long dueMs = lastMs.isEmpty() ? 0 : job.times.nextRun(startOfWait(job, lastMs.getAsLong()), dateMs);
-        return StoredAgenda.Due.of(dueMs, JOB + job.id);
+        OptionalLong lastMs = agenda.lastRunMs(job.id());
+        long dueMs = lastMs.isEmpty() ? 0 : job.times().nextRun(startOfWait(job, lastMs.getAsLong()), dateMs);
+        return StoredAgenda.Due.of(dueMs, JOB + job.id());
     }
 
     /**
@@ -178,12 +176,12 @@ final class Schedules<W, V> implements Deadlines<W, V> {
      * one is. The job then continues by this clock. Nothing is stored, so a brief error causes no additional run.
      */
     private long startOfWait(Job job, long lastRunMs) {
-        if (lastRunMs - dateMs <= Math.min(job.times.intervalMs(), MAX_SKEW_MS)) {
-            wrongClockSeenMs.remove(job.id);
+        if (lastRunMs - dateMs <= Math.min(job.times().intervalMs(), MAX_SKEW_MS)) {
+            wrongClockSeenMs.remove(job.id());
             return lastRunMs;
         }
-        long seenMs = wrongClockSeenMs.merge(job.id, dateMs, Math::min);
-        return job.times.markOf(seenMs);
+        long seenMs = wrongClockSeenMs.merge(job.id(), dateMs, Math::min);
+        return job.times().markOf(seenMs);
     }
 
     @Override
@@ -217,13 +215,13 @@ final class Schedules<W, V> implements Deadlines<W, V> {
 
     private void runJob(String id, W state, StoredAgenda agenda, long nowMs, CommandContext context) throws Exception {
         Job job = handlers.jobs().stream()
-                .filter(declared -> declared.id.equals(id))
+                .filter(declared -> declared.id().equals(id))
                 .findAny()
                 .orElseThrow();
         boolean isNew = agenda.lastRunMs(id).isEmpty();
-        agenda.setLastRunMs(id, job.times.markOf(nowMs));
+        agenda.setLastRunMs(id, job.times().markOf(nowMs));
         if (!isNew) {
-            run(job.command, state, context);
+            run(job.command(), state, context);
         }
     }
 

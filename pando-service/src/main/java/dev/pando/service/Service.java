@@ -5,7 +5,6 @@ import dev.pando.AccessRole;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
-import dev.pando.Machine;
 import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.Member;
@@ -17,7 +16,7 @@ import dev.pando.RaftOptions;
 import dev.pando.service.keys.KeyBudget;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.snapshot.StateFormat;
-import dev.pando.service.tools.RemoteService;
+import dev.pando.service.store.StoreProvider;
 import dev.pando.service.values.JacksonVersion;
 import dev.pando.service.values.JsonType;
 import java.time.Duration;
@@ -57,20 +56,15 @@ public final class Service {
     private final Declarations declarations;
     private final @Nullable KeyLimits statedKeyLimits;
     private final OptionalInt statedVersion;
-    private final MachineType<Command<?>, Outcome> type;
-    private final QueryType<Query<?>, EncodedOutcome> queries;
-    private final boolean hasWriteLock;
+    private final ServiceDefinition definition;
 
     private Service(Declarations declarations, @Nullable KeyLimits statedKeyLimits, OptionalInt statedVersion) {
-        Codec<Outcome> outcomes = OutcomeJson.codec(declarations);
+        KeyLimits keyLimits = Objects.requireNonNullElse(statedKeyLimits, KeyLimits.DEFAULT);
         int version = statedVersion.orElse(declarations.highestVersion());
         this.declarations = declarations;
         this.statedKeyLimits = statedKeyLimits;
         this.statedVersion = statedVersion;
-        this.type = new MachineType<>(
-                declarations.service(), new CommandCodec(this), outcomes, RemoteService.KIND, version);
-        this.queries = new QueryType<>(new QueryCodec(this), EncodedOutcome.codec(outcomes));
-        this.hasWriteLock = declarations.requests().stream().anyMatch(RequestType::isOfStore);
+        this.definition = new ServiceDefinition(declarations, keyLimits, version);
     }
 
     /** Starts the declaration of a service. The name identifies its state machine in the cluster. */
@@ -90,7 +84,7 @@ public final class Service {
     }
 
     public String name() {
-        return type.name();
+        return definition.name();
     }
 
     public Service command(String name, Class<? extends Command<?>> command) {
@@ -178,7 +172,12 @@ public final class Service {
      * @since 0.6
      */
     public <W, V> Handlers<W, V> transactional(TransactionalStore<W, V> store) {
-        return new Handlers<>(this, TransactionalPlacement.of(Objects.requireNonNull(store, "store"), this));
+        Objects.requireNonNull(store, "store");
+        @SuppressWarnings("unchecked") // a store's provider has the store's type arguments
+        StoreProvider<W, V> declared = (StoreProvider<W, V>) store.provider();
+        StoreProvider<W, V> provider =
+                declared.withMapper(declarations.mapper()).forService(this);
+        return new Handlers<>(this, new TransactionalPlacement<>(provider, TransactionalPlacement.DEFAULT_TIMEOUT));
     }
 
     /**
@@ -204,7 +203,8 @@ public final class Service {
     private <S> Handlers<S, S> onHeapWith(Supplier<S> factory, StateFormat<S> format) {
         return new Handlers<S, S>(this, (options, handlers) -> {
             Supplier<HeapMachine<S>> machines = () -> new HeapMachine<>(handlers, factory.get(), format);
-            return options.machine(type, new HeapFactory<>(machines, KeyBudget.OF_PROCESS, statedKeyLimits == null));
+            return options.machine(
+                    definition.type(), new HeapFactory<>(machines, KeyBudget.OF_PROCESS, statedKeyLimits == null));
         });
     }
 
@@ -217,8 +217,8 @@ public final class Service {
         Objects.requireNonNull(factory, "factory");
         return new Handlers<W, V>(
                 this,
-                (options, handlers) ->
-                        options.machineInDirectory(type, context -> StoreMachine.open(handlers, factory, context)));
+                (options, handlers) -> options.machineInDirectory(
+                        definition.type(), context -> StoreMachine.open(handlers, factory, context)));
     }
 
     /**
@@ -227,54 +227,25 @@ public final class Service {
      * @throws IllegalArgumentException if the member has not registered this service
      */
     public ServiceClient of(Member member) {
-        return new MachineClient(this, machineOn(member));
-    }
-
-    Machine<Command<?>, Outcome> machineOn(Member member) {
-        try {
-            return member.machine(type);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "Member " + member.self() + " does not run this declaration of " + this
-                            + ". Keep the Service in one"
-                            + " constant, and start the member with the options that Handlers.register() returns.",
-                    e);
-        }
+        return new MachineClient(definition, definition.machineOn(member));
     }
 
     /** Returns a handle that calls this service from outside the cluster. */
     public ServiceClient of(PandoClient client) {
-        return new MachineClient(this, client.machine(type));
+        return new MachineClient(definition, client.machine(definition.type()));
     }
 
     /** Returns the type of this service's queries, for the testkit's {@code MachineSimulation.queries}. */
     public QueryType<Query<?>, ?> queryType() {
-        return queries;
+        return definition.queries();
     }
 
-    QueryType<Query<?>, EncodedOutcome> queries() {
-        return queries;
-    }
-
-    MachineType<Command<?>, Outcome> type() {
-        return type;
-    }
-
-    Declarations declarations() {
-        return declarations;
-    }
-
-    /** Returns whether this is the service of the JDBC driver, whose commands may have to wait for a transaction. */
-    boolean hasWriteLock() {
-        return hasWriteLock;
-    }
-
-    KeyLimits keyLimits() {
-        return Objects.requireNonNullElse(statedKeyLimits, KeyLimits.DEFAULT);
+    ServiceDefinition definition() {
+        return definition;
     }
 
     @Override
     public String toString() {
-        return "service " + name();
+        return definition.toString();
     }
 }

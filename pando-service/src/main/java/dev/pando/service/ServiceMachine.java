@@ -18,11 +18,11 @@ import java.util.Optional;
  * subclass keeps the state. Runs on the state machine thread.
  */
 abstract class ServiceMachine<W, V> extends QueryableService<V> {
-    private final transient Handlers<W, V> handlers;
-    private final transient Service service;
+    private final transient HandlerSet<W, V> handlers;
+    private final transient ServiceDefinition service;
     private final transient ResultFormat<Outcome> resultFormat;
 
-    ServiceMachine(Handlers<W, V> handlers) {
+    ServiceMachine(HandlerSet<W, V> handlers) {
         super(handlers);
         this.handlers = handlers;
         this.service = handlers.service();

@@ -28,14 +28,16 @@ final class StoreMachine<W, V> extends ServiceMachine<W, V>
     private final Store<W, V> store;
     private final StoredKeys keys;
 
-    private StoreMachine(Handlers<W, V> handlers, Store<W, V> store) {
+    private StoreMachine(HandlerSet<W, V> handlers, Store<W, V> store) {
         super(handlers);
         this.store = store;
         this.keys = new StoredKeys(new StoreRecords(store));
     }
 
     static <W, V> StoreMachine<W, V> open(
-            Handlers<W, V> handlers, Function<MachineContext, ? extends Store<W, V>> factory, MachineContext context) {
+            HandlerSet<W, V> handlers,
+            Function<MachineContext, ? extends Store<W, V>> factory,
+            MachineContext context) {
         Store<W, V> store =
                 Objects.requireNonNull(factory.apply(context), "The factory returned null instead of a store.");
         context.closeIfFactoryFails(store);

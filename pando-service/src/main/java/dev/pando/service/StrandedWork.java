@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds waiting messages and scheduled commands for which a release has no code. Runs on the state machine thread. */
 final class StrandedWork {
-    private final Handlers<?, ?> handlers;
+    private final HandlerSet<?, ?> handlers;
 
     /** The id of the command that the last search has found, so that the next one need not read all commands again. */
     private @Nullable String foundId;
 
-    StrandedWork(Handlers<?, ?> handlers) {
+    StrandedWork(HandlerSet<?, ?> handlers) {
         this.handlers = handlers;
     }
 
@@ -28,8 +28,7 @@ final class StrandedWork {
         for (Map.Entry<String, Long> backlog :
                 new StoredOutboxes(rows).backlogs().entrySet()) {
             String name = backlog.getKey();
-            if (handlers.outboxes().stream()
-                    .noneMatch(route -> route.outbox().name.equals(name))) {
+            if (handlers.outboxes().stream().noneMatch(route -> route.name().equals(name))) {
                 return "This release has no onOutbox() for the outbox '" + name + "', which holds " + backlog.getValue()
                         + " undelivered message(s). " + remedy("--outbox " + name);
             }

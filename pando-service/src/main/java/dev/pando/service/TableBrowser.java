@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Lists the rows of {@link Tables} as they are stored, so it also shows those that this release cannot decode. It
+ * Lists the rows of tables as they are stored, so it also shows those that this release cannot decode. It
  * visits no row that it does not return, and so needs no timeout. Thread-safe.
  */
 record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {

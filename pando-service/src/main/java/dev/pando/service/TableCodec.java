@@ -5,8 +5,6 @@ import dev.pando.service.tables.KeyCodec;
 import dev.pando.service.tables.Row;
 import dev.pando.service.tables.StoredKey;
 import dev.pando.service.values.RowJson;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,19 +18,19 @@ import org.jspecify.annotations.Nullable;
 record TableCodec<K, V>(
         Table<K, V> table,
         KeyCodec<K> keys,
+        Class<V> valueType,
         RowJson<V> values,
         Map<RowJson.Field, String> renamed,
         @Nullable String objection) {
-    /** @throws IllegalArgumentException if the mapper cannot write or read the values of a table */
-    static Map<String, TableCodec<?, ?>> byName(List<Table<?, ?>> tables, ObjectMapper mapper) {
-        Map<String, TableCodec<?, ?>> codecs = new HashMap<>();
-        tables.forEach(table -> codecs.put(table.name(), of(table, mapper)));
-        return codecs;
+    static IllegalArgumentException notDeclared(Table<?, ?> table) {
+        return new IllegalArgumentException("The service does not have this " + table + ". Keep the Table in one"
+                + " constant, and pass it to Tables.onHeap() or Tables.inRocksDb().");
     }
 
-    private static <K, V> TableCodec<K, V> of(Table<K, V> table, ObjectMapper mapper) {
+    /** @throws IllegalArgumentException if the mapper cannot write or read the values */
+    static <K, V> TableCodec<K, V> of(Table<K, V> table, KeyCodec<K> keys, Class<V> valueType, ObjectMapper mapper) {
         try {
-            return new TableCodec<>(table, table.keys(), new RowJson<>(table.valueType(), mapper), Map.of(), null);
+            return new TableCodec<>(table, keys, valueType, new RowJson<>(valueType, mapper), Map.of(), null);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Cannot store the values of " + table + ". " + e.getMessage(), e);
         }

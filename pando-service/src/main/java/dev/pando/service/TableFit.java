@@ -72,7 +72,7 @@ final class TableFit<K, V> {
 
     /** Returns the codec for the handlers, which fails their calls if there is an objection. */
     TableCodec<K, V> codec() {
-        return new TableCodec<>(declared.table(), keys.codec(), values, renamed, objection);
+        return new TableCodec<>(declared.table(), keys.codec(), declared.valueType(), values, renamed, objection);
     }
 
     String name() {
@@ -252,7 +252,7 @@ final class TableFit<K, V> {
             String lost = lostPartOf(row, decoded.value(), found);
             if (lost != null) {
                 return subject + " would lose data in "
-                        + declared.table().valueType().getSimpleName() + lost
+                        + declared.valueType().getSimpleName() + lost
                         + ". Restore that field's type, or add a field with a new name.";
             }
             return decoded.unknownFields().stream()

@@ -75,7 +75,7 @@ class TableReader implements ReadTransaction {
         TableCodec<?, ?> codec =
                 catalog.codecs.get(Objects.requireNonNull(table, "table").name());
         if (codec == null || !codec.table().equals(table)) {
-            throw Tables.notDeclared(table);
+            throw TableCodec.notDeclared(table);
         }
         if (codec.objection() != null) {
             throw new IllegalStateException(codec.objection());
@@ -102,10 +102,10 @@ class TableReader implements ReadTransaction {
 
     @Override
     public final <K, V> Scan<K, V> scan(Index<K, V> index) {
-        return TableScan.ofIndex(
-                this,
-                open(Objects.requireNonNull(index, "index").table),
-                indexes().find(index));
+        Objects.requireNonNull(index, "index");
+        requireUsable();
+        OpenIndex<K, V> found = indexes().find(index);
+        return TableScan.ofIndex(this, open(found.index().table()), found);
     }
 
     Indexes indexes() {
@@ -129,7 +129,7 @@ class TableReader implements ReadTransaction {
         for (Row undecodable : index.findings().undecodable().rows()) {
             byte[] stored = rows().get(undecodable.key()); // the batch may have removed or replaced it
             if (stored != null) {
-                var _ = decode(open(index.index().table), undecodable.key(), stored);
+                var _ = decode(open(index.index().table()), undecodable.key(), stored);
             }
         }
     }

@@ -30,7 +30,7 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of a service with {@link Tables}. The leader keeps a batch's changes beside the applied rows, so an
+ * The store of a service with tables. The leader keeps a batch's changes beside the applied rows, so an
  * evaluation never writes to the {@link RowStore}. Used on the state machine thread.
  */
 final class TableStore implements EffectStore<Transaction, ReadTransaction>, Browsable {

@@ -10,6 +10,7 @@ import dev.pando.service.tables.HeapRows;
 import dev.pando.service.tables.RowStore;
 import dev.pando.service.values.JsonType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         for (Index<?, ?> index : added) {
             Objects.requireNonNull(index, "An index is null. Define its constant above the handlers that use it.");
             if (!tables.contains(index.table)) {
-                throw notDeclared(index.table);
+                throw TableCodec.notDeclared(index.table);
             }
             if (all.stream().anyMatch(other -> other.storedName.equals(index.storedName))) {
                 throw new IllegalArgumentException(
@@ -134,9 +135,15 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         return HeapRows.open(context.directory(), budget, HeapBudget.REQUEST_KEYS);
     }
 
-    static IllegalArgumentException notDeclared(Table<?, ?> table) {
-        return new IllegalArgumentException("The service does not have this " + table + ". Keep the Table in one"
-                + " constant, and pass it to Tables.onHeap() or Tables.inRocksDb().");
+    /** @throws IllegalArgumentException if the mapper cannot write or read the values of a table */
+    static Map<String, TableCodec<?, ?>> codecsOf(List<Table<?, ?>> tables, ObjectMapper mapper) {
+        Map<String, TableCodec<?, ?>> codecs = new HashMap<>();
+        tables.forEach(table -> codecs.put(table.name(), codecOf(table, mapper)));
+        return codecs;
+    }
+
+    private static <K, V> TableCodec<K, V> codecOf(Table<K, V> table, ObjectMapper mapper) {
+        return TableCodec.of(table, table.keys(), table.valueType(), mapper);
     }
 
     final class Provider implements StoreProvider<Transaction, ReadTransaction> {
@@ -156,7 +163,7 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
 
         @Override
         public StoreProvider<Transaction, ReadTransaction> withMapper(ObjectMapper chosen) {
-            return new Provider(TableCodec.byName(tables, chosen), chosen);
+            return new Provider(codecsOf(tables, chosen), chosen);
         }
 
         @Override
@@ -172,7 +179,10 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
         TableStore open(MachineContext context, HeapBudget findingsBudget) {
             RowStore rows = openRows(context);
             context.closeIfFactoryFails(rows);
-            AppliedIndexes checked = new AppliedIndexes(indexes, mapper, findingsBudget);
+            List<IndexDefinition<?, ?>> definitions = indexes.stream()
+                    .<IndexDefinition<?, ?>>map(Index::definition)
+                    .toList();
+            AppliedIndexes checked = new AppliedIndexes(definitions, mapper, findingsBudget);
             context.closeIfFactoryFails(checked::close);
             return new TableStore(new TableShapes(codecs.values(), mapper), checked, rows);
         }

@@ -50,7 +50,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
      */
     private static final String LAST_EFFECT = "effect";
 
-    private final Service service;
+    private final ServiceDefinition service;
     private final EffectStore<W, V> store;
     private final int declaredVersion;
     private final long timeoutNanos;
@@ -77,7 +77,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     /** A migration may take long to fail, so a leader tries it only once in its term. */
     private boolean hasMigrationFailed;
 
-    TransactionalMachine(Handlers<W, V> handlers, EffectStore<W, V> store, int declaredVersion, long timeoutNanos) {
+    TransactionalMachine(HandlerSet<W, V> handlers, EffectStore<W, V> store, int declaredVersion, long timeoutNanos) {
         super(handlers);
         byte[] lastEffect = store.records().read(LAST_EFFECT);
         this.service = handlers.service();
@@ -95,7 +95,7 @@ final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @SuppressWarnings("unchecked") // tables have those type arguments
-    private List<Deadlines<W, V>> allDeadlines(Handlers<W, V> handlers) {
+    private List<Deadlines<W, V>> allDeadlines(HandlerSet<W, V> handlers) {
         List<Deadlines<W, V>> all = new ArrayList<>();
         if (store instanceof TableStore tables) {
             all.add((Deadlines<W, V>) tables.indexBuilder());

@@ -159,8 +159,8 @@ final class ChangedFieldsTest {
     @ParameterizedTest
     @MethodSource("changesOfCommands")
     void requestOfAnEarlierClientIsRejectedAtEveryLevel(Limit first, Class<?> later, String reason) {
-        byte[] request = new CommandCodec(serviceWith(first.getClass())).encode(first);
-        CommandCodec codec = new CommandCodec(serviceWith(later));
+        byte[] request = new CommandCodec(serviceWith(first.getClass()).definition()).encode(first);
+        CommandCodec codec = new CommandCodec(serviceWith(later).definition());
 
         assertThatThrownBy(() -> codec.checkNew(request, 6)).hasMessageContaining(reason);
         assertThatThrownBy(() -> codec.decode(ByteBuffer.wrap(request), 7)).hasMessageContaining(reason);
@@ -168,9 +168,11 @@ final class ChangedFieldsTest {
 
     @Test
     void commandThatWasLoggedAtLevelSixReplaysAsBefore() {
-        byte[] logged = new CommandCodec(serviceWith(OptionalLimit.class)).encode(new OptionalLimit(Optional.empty()));
+        byte[] logged = new CommandCodec(serviceWith(OptionalLimit.class).definition())
+                .encode(new OptionalLimit(Optional.empty()));
 
-        Command<?> replayed = new CommandCodec(serviceWith(PrimitiveLimit.class)).decode(ByteBuffer.wrap(logged), 6);
+        Command<?> replayed =
+                new CommandCodec(serviceWith(PrimitiveLimit.class).definition()).decode(ByteBuffer.wrap(logged), 6);
 
         assertThat(replayed).isEqualTo(new PrimitiveLimit(0));
     }

@@ -35,8 +35,11 @@ final class CommandRulesTest {
 
     @Test
     void roleAppliesToOneCommandWithOrWithoutAKey() {
-        Codec<Command<?>> codec =
-                Bank.SERVICE.requireRole(AccessRole.ADMIN, Deposit.class).type().commands();
+        Codec<Command<?>> codec = Bank.SERVICE
+                .requireRole(AccessRole.ADMIN, Deposit.class)
+                .definition()
+                .type()
+                .commands();
         List<Command<?>> commands = List.of(DEPOSIT, keyed(DEPOSIT), new Withdraw("a", 1));
         assertThat(commands)
                 .map(command -> codec.requiredRole(codec.encode(command), AccessRole.WRITE))
@@ -50,14 +53,21 @@ final class CommandRulesTest {
     void commandNeedsTheHighestVersionThatItUses() {
         Service service = Bank.SERVICE.since(2, Deposit.class, Deposit::isLarge).since(1, Deposit.class);
         List<Command<?>> commands = List.of(new Withdraw("a", 1), DEPOSIT, keyed(new Deposit("a", 5_000)));
-        assertThat(commands).map(service.type().commands()::requiredVersion).containsExactly(0, 1, 2);
-        assertThat(service.type().version()).isEqualTo(2);
-        assertThat(service.version(3).type().version()).isEqualTo(3);
+        assertThat(commands)
+                .map(service.definition().type().commands()::requiredVersion)
+                .containsExactly(0, 1, 2);
+        assertThat(service.definition().type().version()).isEqualTo(2);
+        assertThat(service.version(3).definition().type().version()).isEqualTo(3);
     }
 
     @Test
     void sinceDoesNotRaiseAStatedVersion() {
-        assertThat(Bank.SERVICE.version(1).since(2, Deposit.class).type().version())
+        assertThat(Bank.SERVICE
+                        .version(1)
+                        .since(2, Deposit.class)
+                        .definition()
+                        .type()
+                        .version())
                 .isEqualTo(1);
     }
 
@@ -72,7 +82,11 @@ final class CommandRulesTest {
     }
 
     private static Codec<Command<?>> codecOf(Class<? extends Command<?>> deposit) {
-        return Service.named("bank").command("deposit", deposit).type().commands();
+        return Service.named("bank")
+                .command("deposit", deposit)
+                .definition()
+                .type()
+                .commands();
     }
 
     @Test
@@ -109,7 +123,7 @@ final class CommandRulesTest {
     void ownMapperEncodesCommands() {
         ObjectMapper mapper = new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE);
         Service service = Service.named("bank", mapper).command("w", Withdraw.class);
-        assertThat(service.type().commands().encode(new Withdraw("a", 1)))
+        assertThat(service.definition().type().commands().encode(new Withdraw("a", 1)))
                 .asString(UTF_8)
                 .contains("Account");
     }

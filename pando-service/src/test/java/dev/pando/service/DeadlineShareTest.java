@@ -67,7 +67,7 @@ final class DeadlineShareTest {
     }
 
     private TransactionalMachine<?, ?> machineOf(Handlers<Transaction, ReadTransaction> handlers) {
-        return new TransactionalMachine<>(handlers, tables.store, 0, Long.MAX_VALUE);
+        return new TransactionalMachine<>(handlers.set(), tables.store, 0, Long.MAX_VALUE);
     }
 
     /** Evaluates and applies a batch, and returns when the next one is due. */
@@ -76,7 +76,8 @@ final class DeadlineShareTest {
         leader.hasCommands = commands > 0;
         machine.begin(leader);
         for (int i = 0; i < commands; i++) {
-            leader.effects.add(machine.evaluate(SERVICE.type().commands().encode(new Work(micros)), 1));
+            leader.effects.add(
+                    machine.evaluate(SERVICE.definition().type().commands().encode(new Work(micros)), 1));
         }
         long dueMs = machine.end();
         leader.effects.forEach(effect -> machine.applyEffect(leader, ByteBuffer.wrap(effect)));

@@ -30,7 +30,7 @@ final class DefaultKeyLimitTest {
         HeapFactory<?> factory =
                 new HeapFactory<>(usual.machines(), new KeyBudget(heapBytes), usual.hasDefaultKeyLimits());
         return Raft.options()
-                .machine(Bank.SERVICE.type(), factory)
+                .machine(Bank.SERVICE.definition().type(), factory)
                 .segmentBytes(1 << 20)
                 .dataDir(directory)
                 .start(":0");

@@ -25,7 +25,7 @@ final class DrivenService {
         this.leader = leader;
         this.service = handlers.service();
         this.tables = tables;
-        this.machine = new TransactionalMachine<>(handlers, tables.store, 0, Long.MAX_VALUE);
+        this.machine = new TransactionalMachine<>(handlers.set(), tables.store, 0, Long.MAX_VALUE);
     }
 
     /** Evaluates and applies a batch, and returns the failures of its commands. */
@@ -60,7 +60,8 @@ final class DrivenService {
         leader.effects.clear();
         machine.begin(leader);
         for (Command<?> command : commands) {
-            leader.effects.add(machine.evaluate(service.type().commands().encode(command), 1));
+            leader.effects.add(
+                    machine.evaluate(service.definition().type().commands().encode(command), 1));
         }
         dueMs = machine.end();
     }

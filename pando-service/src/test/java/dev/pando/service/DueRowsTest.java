@@ -45,7 +45,7 @@ final class DueRowsTest {
                 throw new IllegalStateException("a bug");
             }
         });
-        machine = new TransactionalMachine<>(handlers, tables.store, 0, 1_000_000);
+        machine = new TransactionalMachine<>(handlers.set(), tables.store, 0, 1_000_000);
     }
 
     @AfterEach

@@ -121,13 +121,14 @@ final class ExponentsTest {
     @Test
     void memberRejectsNewRequestsButReadsLoggedCommandsAndStoredRows() {
         Service service = Service.named("bank").command("pay", Pay.class).query("above", Above.class);
-        CommandCodec commands = new CommandCodec(service);
+        CommandCodec commands = new CommandCodec(service.definition());
         byte[] amount = json("{'amount':1E+99999999}");
         byte[] command = Frame.encode(Frame.PLAIN, "pay", amount);
 
         assertThatIllegalArgumentException().isThrownBy(() -> commands.checkNew(command, 7));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new QueryCodec(service).decode(Frame.encode(Frame.PLAIN, "above", amount)));
+                .isThrownBy(
+                        () -> new QueryCodec(service.definition()).decode(Frame.encode(Frame.PLAIN, "above", amount)));
         assertThat(commands.decode(command)).isEqualTo(new Pay(ABSURD));
         assertThat(new RowJson<>(Pay.class, JsonType.newMapper()).decode(amount).value())
                 .isEqualTo(new Pay(ABSURD));

@@ -42,8 +42,9 @@ final class FormatsTest {
 
     @Test
     void commandHasItsNameKeyAndFieldsButNoGetters() {
-        Codec<Command<?>> codec = Bank.SERVICE.type().commands();
-        RequestKey key = new RequestKey(RequestKey.idOf("k"), 9, Bank.SERVICE.keyLimits());
+        Codec<Command<?>> codec = Bank.SERVICE.definition().type().commands();
+        RequestKey key = new RequestKey(
+                RequestKey.idOf("k"), 9, Bank.SERVICE.definition().keyLimits());
         String json = hex("{'account':'a','amount':5}");
         assertFormat(codec, DEPOSIT, "0107" + hex("deposit") + json);
         assertFormat(
@@ -55,14 +56,14 @@ final class FormatsTest {
     @Test
     void waitingQueryHasTheKnownChecksum() {
         assertFormat(
-                Bank.SERVICE.queries().queries(),
+                Bank.SERVICE.definition().queries().queries(),
                 new QueryCodec.Changed(9, new Balance("a")),
                 "0307" + hex("balance") + "0000000000000009" + hex("{'account':'a'}"));
     }
 
     @Test
     void outcomeIsAJsonObject() {
-        Codec<Outcome> codec = Bank.SERVICE.type().results();
+        Codec<Outcome> codec = Bank.SERVICE.definition().type().results();
         assertFormat(codec, new Outcome.Result("deposit", new Receipt(5), null), hex(RECEIPT));
         assertFormat(
                 codec,

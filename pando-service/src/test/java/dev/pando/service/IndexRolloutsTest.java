@@ -377,7 +377,8 @@ final class IndexRolloutsTest {
 
     @SuppressWarnings("unchecked") // the keys are strings or integers
     private static void assertAgreesWithTable(Member member, Index<Long, User> index) throws Exception {
-        Comparator<User> order = Comparator.comparing(user -> (Comparable<Object>) index.function.apply(user));
+        Comparator<User> order = Comparator.comparing(
+                user -> (Comparable<Object>) index.definition().function().apply(user));
         member.tables.read(tx -> assertThat(tx.scan(index).stream().toList())
                 .isEqualTo(tx.scan(USERS).stream()
                         .sorted(Map.Entry.comparingByValue(order))

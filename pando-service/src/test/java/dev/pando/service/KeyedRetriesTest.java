@@ -120,10 +120,14 @@ final class KeyedRetriesTest {
     @Test
     void transactionalLeaderRespondsToARetryWithoutDecodingIt() {
         payWithFirstRelease(true);
-        byte[] retry = FIRST.type()
+        byte[] retry = FIRST.definition()
+                .type()
                 .commands()
                 .encode(RequestKeying.of("rent")
-                        .apply(FIRST, FIRST.declarations().request(Pay.class), RENT));
+                        .apply(
+                                FIRST.definition(),
+                                FIRST.definition().declarations().request(Pay.class),
+                                RENT));
         MachineType<byte[], byte[]> raw = new MachineType<>("bank", Codec.bytes(), Codec.bytes(), RemoteService.KIND);
 
         try (Member member = options(true, BASE.command("other", Other.class), Other.class)
@@ -171,7 +175,7 @@ final class KeyedRetriesTest {
         try (Member member =
                         options(isTransactional, release, PayWithoutNote.class).resume("127.0.0.1:0");
                 PandoClient client = PandoClient.connect(member.self().address())) {
-            JsonCalls calls = new DeclaredJson(release).on(member);
+            JsonCalls calls = new DeclaredJson(release.definition()).on(member);
             byte[] rent = RENT_JSON.getBytes(UTF_8);
             assertThat(calls.submit("pay", rent, "rent", null).join().value().asText())
                     .isEqualTo("receipt");

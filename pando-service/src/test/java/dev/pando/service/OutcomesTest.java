@@ -122,7 +122,11 @@ final class OutcomesTest {
     }
 
     private static Outcome decode(String json) {
-        return Bank.SERVICE.type().results().decode(json.replace('\'', '"').getBytes(UTF_8));
+        return Bank.SERVICE
+                .definition()
+                .type()
+                .results()
+                .decode(json.replace('\'', '"').getBytes(UTF_8));
     }
 
     @Test
@@ -145,7 +149,7 @@ final class OutcomesTest {
     }
 
     private static long checksum(Service service, Outcome outcome) {
-        ResultFormat<Outcome> format = new ResultFormat<>(service.type());
+        ResultFormat<Outcome> format = new ResultFormat<>(service.definition().type());
         return new ResultDigester(format).add(1, format.encode(outcome));
     }
 
@@ -166,11 +170,16 @@ final class OutcomesTest {
     @Test
     void emptyFieldOfAnotherReleasesErrorIsNotZero() {
         Service other = Service.named("s").error("overdrawn", UnknownRest.class);
-        byte[] json = other.type()
+        byte[] json = other.definition()
+                .type()
                 .results()
-                .encode(other.declarations().failureOf(new UnknownRest()).orElseThrow());
+                .encode(other.definition()
+                        .declarations()
+                        .failureOf(new UnknownRest())
+                        .orElseThrow());
 
-        assertThatThrownBy(() -> Bank.SERVICE.type().results().decode(json)).hasMessageContaining("null");
+        assertThatThrownBy(() -> Bank.SERVICE.definition().type().results().decode(json))
+                .hasMessageContaining("null");
     }
 
     static final class ChoiceParser extends KeyDeserializer {
@@ -229,7 +238,7 @@ final class OutcomesTest {
         try (Replica replica = fetching(new Dog(), "Gone.")) {
             ServiceClient client = replica.client(PETS).withKey("k");
             Outcome outcome = replica.machine.apply(Replica.Context.at(0, 0), new Fetch(isError));
-            byte[] json = PETS.type().results().encode(outcome);
+            byte[] json = PETS.definition().type().results().encode(outcome);
             List<ThrowingCallable> firstAndDuplicateAndHttp = List.of(
                     () -> client.submit(new Fetch(isError)),
                     () -> client.submit(new Fetch(isError)),

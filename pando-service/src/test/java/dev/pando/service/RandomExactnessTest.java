@@ -113,7 +113,7 @@ final class RandomExactnessTest {
             try (Member member = start(service.transactional(Tables.onHeap()), subjects)) {
                 for (Subject subject : subjects) {
                     checkJavaCalls(subject, service.of(member));
-                    checkJsonCalls(subject, new DeclaredJson(service).on(member));
+                    checkJsonCalls(subject, new DeclaredJson(service.definition()).on(member));
                     checkRows(subject);
                     checkEarlierClient(subject);
                     checkAgenda(subject, "a scheduled command", release -> scheduling(subject, release));
@@ -236,8 +236,9 @@ final class RandomExactnessTest {
         if (subject.sample.is(Trait.LOSSY)) {
             return;
         }
-        byte[] sent = new CommandCodec(serviceOf(subject, "First")).encode(subject.create("Send", subject.value()));
-        CommandCodec later = new CommandCodec(serviceOf(subject, "Primitive"));
+        byte[] sent = new CommandCodec(serviceOf(subject, "First").definition())
+                .encode(subject.create("Send", subject.value()));
+        CommandCodec later = new CommandCodec(serviceOf(subject, "Primitive").definition());
         if (subject.sample.is(Trait.CHANGED)) {
             assertThatThrownBy(() -> later.decode(sent), "%s", subject.sample).hasMessageContaining("limit");
         } else {

@@ -31,7 +31,7 @@ final class Replica implements AutoCloseable {
     Replica(Handlers<?, ?> handlers, Path directory) {
         machine = handlers.machine().hasDirectory()
                 ? StoreMachine.open(
-                        (Handlers<RocksBatch, RocksReader>) handlers,
+                        (HandlerSet<RocksBatch, RocksReader>) handlers.set(),
                         RocksStore::new,
                         new Directory(directory, Optional.empty()))
                 : (ServiceMachine<?, ?>) handlers.machine().factory().get();
@@ -45,13 +45,13 @@ final class Replica implements AutoCloseable {
                 new Class<?>[] {Machine.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("submit") ? apply(service, (Command<?>) arguments[0]) : null);
-        return new MachineClient(service, (Machine<Command<?>, Outcome>) handle);
+        return new MachineClient(service.definition(), (Machine<Command<?>, Outcome>) handle);
     }
 
     private Outcome apply(Service service, Command<?> command) {
-        Outcome outcome =
-                machine.apply(Context.at(timeMs, 0), copy(service.type().commands(), command));
-        return copy(service.type().results(), outcome);
+        Outcome outcome = machine.apply(
+                Context.at(timeMs, 0), copy(service.definition().type().commands(), command));
+        return copy(service.definition().type().results(), outcome);
     }
 
     private static <T> T copy(Codec<T> codec, T value) {

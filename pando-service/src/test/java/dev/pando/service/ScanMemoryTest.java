@@ -41,7 +41,7 @@ final class ScanMemoryTest {
     }
 
     private TableReader begin() {
-        var codecs = TableCodec.byName(List.of(TEXTS, CODES), JsonType.newMapper());
+        var codecs = Tables.codecsOf(List.of(TEXTS, CODES), JsonType.newMapper());
         return new TableReader(new TableReader.Catalog(codecs, Indexes.NONE, memory), ROWS, () -> {});
     }
 
@@ -91,9 +91,9 @@ final class ScanMemoryTest {
         Outcome large = new Outcome.Result("listing", Collections.nCopies(50_000, "text"), null);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> OutcomeJson.encode(service.declarations(), endless, memory))
+                .isThrownBy(() -> OutcomeJson.encode(service.definition().declarations(), endless, memory))
                 .withMessageContaining("result is too large");
-        assertThat(OutcomeJson.encode(service.declarations(), large, memory))
-                .isEqualTo(service.type().results().encode(large));
+        assertThat(OutcomeJson.encode(service.definition().declarations(), large, memory))
+                .isEqualTo(service.definition().type().results().encode(large));
     }
 }

@@ -125,7 +125,7 @@ final class TablesTest {
             stored = stored.put(JOBS.keys().encode(key), "{}".getBytes(UTF_8));
         }
         CountingRows rows = new CountingRows(stored, new AtomicInteger());
-        var codecs = TableCodec.byName(List.of(JOBS), JsonType.newMapper());
+        var codecs = Tables.codecsOf(List.of(JOBS), JsonType.newMapper());
         Transaction tx = new TableWriter(new TableReader.Catalog(codecs, Indexes.NONE), rows, tables);
         Scan<Integer, Job> scan = isDescending ? tx.scan(JOBS).descending() : tx.scan(JOBS);
 

@@ -39,14 +39,15 @@ final class TransactionalMachineTest {
     private long dueMs;
 
     private TransactionalMachine<?, ?> open(Handlers<Map<String, Long>, Map<String, Long>> handlers) {
-        return new TransactionalMachine<>(handlers, store, migrations.size(), 1_000_000);
+        return new TransactionalMachine<>(handlers.set(), store, migrations.size(), 1_000_000);
     }
 
     private List<byte[]> evaluate(Command<?>... commands) {
         leader.effects.clear();
         boolean acceptsCommands = machine.begin(leader);
         for (int i = 0; acceptsCommands && i < commands.length; i++) {
-            byte[] effect = machine.evaluate(Counters.SERVICE.type().commands().encode(commands[i]), 1);
+            byte[] effect = machine.evaluate(
+                    Counters.SERVICE.definition().type().commands().encode(commands[i]), 1);
             leader.effects.add(effect);
         }
         dueMs = machine.end();
@@ -61,6 +62,7 @@ final class TransactionalMachineTest {
             return json.isEmpty()
                     ? ""
                     : Counters.SERVICE
+                            .definition()
                             .type()
                             .results()
                             .decode(json.getBytes(UTF_8))

@@ -1,0 +1,26 @@
+package dev.pando.service;
+
+import dev.pando.service.tables.KeyCodec;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a store needs to know of a declared index. Immutable.
+ *
+ * @param declared the constant by which handlers refer to the index
+ * @param storedName the name under which the entries are stored, which no table can have
+ * @param function returns a value's index key, or null to leave its row out
+ */
+record IndexDefinition<K, V>(
+        Index<K, V> declared,
+        Table<K, V> table,
+        KeyCodec<K> tableKeys,
+        String storedName,
+        KeyCodec<Object> keys,
+        Function<? super V, ? extends @Nullable Object> function,
+        boolean isUnique) {
+    @Override
+    public String toString() {
+        return declared.toString();
+    }
+}
