@@ -24,6 +24,10 @@ module dev.pando.service {
 
     opens dev.pando.service to
             com.fasterxml.jackson.databind;
+    opens dev.pando.service.indexes to
+            com.fasterxml.jackson.databind;
+    opens dev.pando.service.rows to
+            com.fasterxml.jackson.databind;
     opens dev.pando.service.tables to
             com.fasterxml.jackson.databind;
     opens dev.pando.service.values to

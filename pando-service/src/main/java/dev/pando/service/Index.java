@@ -1,7 +1,8 @@
 package dev.pando.service;
 
 import dev.pando.CommandRejectedException;
-import dev.pando.service.tables.KeyCodec;
+import dev.pando.service.indexes.IndexDefinition;
+import dev.pando.service.rows.KeyCodec;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

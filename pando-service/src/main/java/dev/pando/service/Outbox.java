@@ -1,5 +1,6 @@
 package dev.pando.service;
 
+import dev.pando.service.declarations.Declarations;
 import java.util.Objects;
 import java.util.UUID;
 

@@ -9,6 +9,7 @@ import dev.pando.StoreMetrics;
 import dev.pando.rocksdb.RocksBatch;
 import dev.pando.rocksdb.RocksReader;
 import dev.pando.rocksdb.RocksStateMachine;
+import dev.pando.service.rocks.RocksWork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.pando.CommandRejectedException;
 import dev.pando.Consistency;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Machine;
+import dev.pando.service.calls.Wait;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,7 @@
 package dev.pando.service;
 
-import dev.pando.service.tables.KeyCodec;
+import dev.pando.service.declarations.Declarations;
+import dev.pando.service.rows.KeyCodec;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
 import dev.pando.service.agenda.AgendaListing;
+import dev.pando.service.calls.CommandCodec;
 import dev.pando.service.tools.AgendaRequests;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.pando.Status.Failure;
+import dev.pando.service.calls.CommandCodec;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.RequestJson;
 import java.io.IOException;

@@ -14,6 +14,7 @@ import dev.pando.Codec;
 import dev.pando.service.Bank.Deposit;
 import dev.pando.service.Bank.Place;
 import dev.pando.service.Bank.Withdraw;
+import dev.pando.service.calls.CommandCodec;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.keys.RequestKey;
 import java.nio.file.Path;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.NotDoneException;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.EffectChain;
+import dev.pando.service.timers.DeadlineShare;
+import dev.pando.service.transactional.TransactionalMachine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -11,6 +11,7 @@ import dev.pando.service.Bank.Deposit;
 import dev.pando.service.Bank.Place;
 import dev.pando.service.Bank.Receipt;
 import dev.pando.service.keys.KeyBudget;
+import dev.pando.service.replay.HeapFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

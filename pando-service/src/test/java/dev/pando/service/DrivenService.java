@@ -3,6 +3,7 @@ package dev.pando.service;
 import dev.pando.CommandRejectedException;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.EffectChain;
+import dev.pando.service.transactional.TransactionalMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

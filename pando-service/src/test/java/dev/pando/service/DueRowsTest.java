@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
+import dev.pando.service.transactional.TransactionalMachine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;

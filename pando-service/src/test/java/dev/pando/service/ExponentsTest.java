@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
+import dev.pando.service.calls.CommandCodec;
+import dev.pando.service.calls.QueryCodec;
 import dev.pando.service.tools.Frame;
 import dev.pando.service.values.JsonType;
 import dev.pando.service.values.RequestJson;

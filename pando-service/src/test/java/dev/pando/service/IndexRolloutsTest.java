@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pando.StateMachine;
-import dev.pando.service.IndexFindings.Extent;
-import dev.pando.service.tables.HeapBudget;
-import dev.pando.service.tables.KeyCodec;
-import dev.pando.service.tables.StoredKey;
+import dev.pando.service.indexes.IndexFindings.Extent;
+import dev.pando.service.indexes.IndexState;
+import dev.pando.service.rows.HeapBudget;
+import dev.pando.service.rows.KeyCodec;
+import dev.pando.service.rows.StoredKey;
+import dev.pando.service.tables.EntrySearch;
+import dev.pando.service.tables.TableReader;
 import dev.pando.testsupport.Sweep;
 import java.nio.file.Path;
 import java.time.Duration;

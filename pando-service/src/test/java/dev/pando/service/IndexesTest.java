@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.pando.StateMachine;
+import dev.pando.service.rows.KeyCodec;
 import dev.pando.service.store.EffectStore;
-import dev.pando.service.tables.KeyCodec;
+import dev.pando.service.tables.TableReader;
 import dev.pando.testsupport.Sweep;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,6 +15,8 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.service.Counters.Declined;
+import dev.pando.service.calls.DeclaredJson;
+import dev.pando.service.calls.RequestKeying;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.tools.RemoteService;

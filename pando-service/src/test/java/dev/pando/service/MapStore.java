@@ -8,6 +8,7 @@ import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
 import dev.pando.service.store.StoreProvider;
+import dev.pando.service.support.Unchecked;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

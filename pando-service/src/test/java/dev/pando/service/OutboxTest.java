@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
 import dev.pando.service.agenda.AgendaListing;
+import dev.pando.service.calls.CommandCodec;
 import dev.pando.service.tools.AgendaRequests;
 import java.io.IOException;
 import java.nio.file.Path;

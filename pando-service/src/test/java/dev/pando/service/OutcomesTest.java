@@ -11,6 +11,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.internal.evolution.ResultDigester;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.service.Bank.Receipt;
+import dev.pando.service.declarations.Outcome;
 import dev.pando.service.tools.Reply;
 import java.math.BigDecimal;
 import java.nio.file.Path;

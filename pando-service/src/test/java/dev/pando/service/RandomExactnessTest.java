@@ -9,6 +9,8 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.service.GeneratedTypes.Sample;
 import dev.pando.service.GeneratedTypes.Trait;
+import dev.pando.service.calls.CommandCodec;
+import dev.pando.service.calls.DeclaredJson;
 import dev.pando.service.tools.JsonCalls;
 import dev.pando.service.values.InvalidJsonException;
 import dev.pando.service.values.Property;

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.OverloadedException;
 import dev.pando.internal.limit.CallMemory;
-import dev.pando.service.tables.Tree;
+import dev.pando.service.declarations.Outcome;
+import dev.pando.service.declarations.OutcomeJson;
+import dev.pando.service.indexes.Indexes;
+import dev.pando.service.rows.Tree;
+import dev.pando.service.tables.TableReader;
 import dev.pando.service.values.JsonType;
 import java.util.Collections;
 import java.util.List;

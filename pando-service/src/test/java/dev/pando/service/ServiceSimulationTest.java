@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Codec;
+import dev.pando.service.calls.CommandCodec;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.testkit.MachineSimulation;

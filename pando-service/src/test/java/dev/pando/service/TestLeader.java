@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** A leader for one {@link TransactionalMachine}, whose times and term the test sets. */
+/** A leader for one {@code TransactionalMachine}, whose times and term the test sets. */
 final class TestLeader implements Evaluation, CommandContext {
     static final int MAX_EFFECT_BYTES = 1_000;
 

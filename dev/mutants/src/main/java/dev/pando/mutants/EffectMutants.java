@@ -15,7 +15,7 @@ final class EffectMutants {
             Mutant.of(
                     "transaction-evaluation-is-not-undone",
                     "The leader's queries see changes that are not committed.",
-                    SERVICE.edit("TransactionalMachine", "store.rollBack();", "")),
+                    SERVICE.edit("transactional/TransactionalMachine", "store.rollBack();", "")),
             Mutant.of(
                     "transaction-stale-batch-does-not-halt",
                     "A member continues after a batch that was evaluated on another state.",
@@ -27,11 +27,11 @@ final class EffectMutants {
             Mutant.of(
                     "transaction-chain-restarts-at-a-restore",
                     "A restored member forgets its last effect.",
-                    SERVICE.edit("TransactionalMachine", "lastEffect == null ?", "true ?")),
+                    SERVICE.edit("transactional/TransactionalMachine", "lastEffect == null ?", "true ?")),
             Mutant.of(
                     "transaction-key-repeats-within-a-batch",
                     "Two commands with one request key both run if they share a batch.",
-                    SERVICE.edit("CommandEvaluator", "if (effect.key() != null) {", "if (false) {")),
+                    SERVICE.edit("transactional/CommandEvaluator", "if (effect.key() != null) {", "if (false) {")),
             Mutant.of(
                     "transaction-result-escapes-the-entry-limit",
                     "A large result makes an effect exceed its entry.",
@@ -43,11 +43,14 @@ final class EffectMutants {
             Mutant.of(
                     "transaction-failed-migration-repeats",
                     "A leader retries a failed migration forever, and runs no command.",
-                    SERVICE.edit("TransactionalMachine", "hasMigrationFailed = true;", "")),
+                    SERVICE.edit("transactional/TransactionalMachine", "hasMigrationFailed = true;", "")),
             Mutant.of(
                     "transaction-failed-deadline-has-no-back-off",
                     "A failing deadline runs before each command.",
-                    SERVICE.edit("DeadlineEvaluator", "if (failedRow == null && nowMs < retryAtMs) {", "if (false) {")),
+                    SERVICE.edit(
+                            "timers/DeadlineEvaluator",
+                            "if (failedRow == null && nowMs < retryAtMs) {",
+                            "if (false) {")),
             Mutant.of(
                     "transaction-version-precedes-its-migration",
                     "The previous release cannot start after a failed migration.",

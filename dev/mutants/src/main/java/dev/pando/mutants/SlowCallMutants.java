@@ -91,13 +91,13 @@ final class SlowCallMutants {
             Mutant.of(
                     "overdue-deadlines-run-one-for-each-batch",
                     "Each deadline waits for the commit of the one before.",
-                    SERVICE.edit("DeadlineEvaluator", "!isFirst && !hasMovedOn()", "!isFirst")),
+                    SERVICE.edit("timers/DeadlineEvaluator", "!isFirst && !hasMovedOn()", "!isFirst")),
             Mutant.of(
                     "overdue-deadlines-starve-commands",
                     "Slow deadlines run before every command.",
-                    SERVICE.edit("DeadlineShare", "return balanceNanos > 0;", "return true;")),
+                    SERVICE.edit("timers/DeadlineShare", "return balanceNanos > 0;", "return true;")),
             Mutant.of(
                     "overdue-deadlines-are-starved",
                     "Quick deadlines get one short turn after each slow command.",
-                    SERVICE.edit("DeadlineShare", "Math.max(TURN_NANOS, commandNanos)", "TURN_NANOS")));
+                    SERVICE.edit("timers/DeadlineShare", "Math.max(TURN_NANOS, commandNanos)", "TURN_NANOS")));
 }

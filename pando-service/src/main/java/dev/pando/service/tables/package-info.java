@@ -1,4 +1,7 @@
-/** The bytes below a service's tables: the encoding of keys and changes, and sorted rows on the heap. */
+/**
+ * The store of a service with tables: its transactions and scans, the building of indexes, and the check that a release
+ * can read the stored rows. Internal.
+ */
 @NullMarked
 package dev.pando.service.tables;
 
