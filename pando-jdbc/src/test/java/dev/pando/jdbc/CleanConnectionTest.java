@@ -6,7 +6,7 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.connection.MemberDatabase;
 import java.io.File;
 import java.nio.file.Path;
 import java.sql.BatchUpdateException;
@@ -197,7 +197,7 @@ final class CleanConnectionTest {
     void cancelOfAnEarlierStatementDoesNotHitTheRunningOne() throws Exception {
         Statement earlier = db.createStatement();
         earlier.execute("SELECT 1");
-        other.setClientInfo(Database.KEEP_LOCK, "true");
+        other.setClientInfo(MemberDatabase.KEEP_LOCK, "true");
         rows(other, "BEGIN", "UPDATE t SET v = 2");
         Future<String> waiting = Sql.untilItWaits(() -> rows(db, "UPDATE t SET v = v * 10 RETURNING v"));
 

@@ -5,7 +5,7 @@ import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.ServiceClient;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class MigrationLockTest {
         local = cluster.connect(1, /* busyTimeoutMs= */ 0);
         remote = cluster.connect(2, /* busyTimeoutMs= */ 0);
         rows(tool, "CREATE TABLE t AS SELECT 1 AS v");
-        tool.setClientInfo(Database.KEEP_LOCK, "true");
+        tool.setClientInfo(MemberDatabase.KEEP_LOCK, "true");
     }
 
     @AfterEach
@@ -59,7 +59,7 @@ final class MigrationLockTest {
         assertThat(rows(tool, "UPDATE t SET v = v + 1", "COMMIT", READ)).isEqualTo("101");
         failsWith("40001", () -> rows(remote, "DELETE FROM t"));
 
-        tool.setClientInfo(Database.KEEP_LOCK, "false");
+        tool.setClientInfo(MemberDatabase.KEEP_LOCK, "false");
         assertThat(rows(remote, "PRAGMA busy_timeout = 60000", "DELETE FROM t RETURNING v"))
                 .isEqualTo("101");
     }
@@ -79,7 +79,7 @@ final class MigrationLockTest {
     @Test
     void secondToolOnTheSameMemberWaitsForTheFirst() throws Exception {
         rows(tool, READ);
-        local.setClientInfo(Database.KEEP_LOCK, "true");
+        local.setClientInfo(MemberDatabase.KEEP_LOCK, "true");
         Future<String> second = Sql.untilItWaits(() -> rows(local, READ));
 
         rows(tool, "UPDATE t SET v = 2");

@@ -63,7 +63,7 @@ final class Cursor implements AutoCloseable {
             entry = step();
         } catch (RocksDBException e) {
             close();
-            boolean reachedSkipLimit = Failures.hasCode(e, Status.Code.Incomplete);
+            boolean reachedSkipLimit = RocksErrors.hasCode(e, Status.Code.Incomplete);
             if (!reachedSkipLimit) {
                 throw e;
             }

@@ -13,7 +13,7 @@ import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * The RocksDB options that Pando sets. {@link Database} starts with {@link #create}, lets the application tune the
+ * The RocksDB options that Pando sets. {@link OpenDatabase} starts with {@link #create}, lets the application tune the
  * result, and then calls {@link #enforce} for the settings that the application must not change.
  */
 final class DefaultOptions {

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
- * When {@link Database} opens a directory, the directory may be empty, hold a restored checkpoint, or hold a database
- * that the application has imported. RocksDB opens some incomplete databases without an error, and silently loses keys.
- * These checks reject such a database. {@link ForeignDatabase} rejects the kinds that Pando would misread.
+ * When {@link OpenDatabase} opens a directory, the directory may be empty, hold a restored checkpoint, or hold a
+ * database that the application has imported. RocksDB opens some incomplete databases without an error, and silently
+ * loses keys. These checks reject such a database. {@link ForeignDatabase} rejects the kinds that Pando would misread.
  */
 final class ExistingFiles {
     private ExistingFiles() {}

@@ -57,7 +57,7 @@ final class FileChecksums {
             reader.open(file.toString());
             reader.verifyChecksum();
         } catch (RocksDBException e) {
-            if (Failures.hasCode(e, Status.Code.IOError)) {
+            if (RocksErrors.hasCode(e, Status.Code.IOError)) {
                 throw e;
             }
             throw new CorruptFileException(file, String.valueOf(e.getMessage()));

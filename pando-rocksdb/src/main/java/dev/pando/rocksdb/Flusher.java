@@ -137,7 +137,7 @@ final class Flusher {
             try {
                 db.flush(options.setWaitForFlush(false), families.handles());
             } catch (RocksDBException e) {
-                if (!Failures.hasCode(e, Status.Code.TryAgain)) {
+                if (!RocksErrors.hasCode(e, Status.Code.TryAgain)) {
                     throw e;
                 }
                 // While RocksDB stops writes, it accepts only a flush that waits.

@@ -11,9 +11,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * {@link Database} opens every directory as a plain RocksDB. An application may have written its database as another
- * kind, such as a {@code TtlDB}, and RocksDB then often returns other values without an error. These checks reject
- * each such kind by name. {@code docs/reference/stores.md} lists the kinds.
+ * {@link OpenDatabase} opens every directory as a plain RocksDB. An application may have written its database as
+ * another kind, such as a {@code TtlDB}, and RocksDB then often returns other values without an error. These checks
+ * reject each such kind by name. {@code docs/reference/stores.md} lists the kinds.
  */
 final class ForeignDatabase {
     private static final String WAL_FILE = "\\d+\\.log";
@@ -151,7 +151,7 @@ final class ForeignDatabase {
 
     /** RocksDB reports some kinds as corrupt. Adds those kinds to the error of an opening that failed. */
     static Exception explain(Exception error) {
-        if (!(error instanceof RocksDBException rocks) || !Failures.isCorruption(error)) {
+        if (!(error instanceof RocksDBException rocks) || !RocksErrors.isCorruption(error)) {
             return error;
         }
         return new RocksDBException(

@@ -59,7 +59,7 @@ final class LiveFiles {
      * I/O error if a live file is missing, and otherwise the error itself.
      */
     static Exception explain(RocksDB db, Path directory, Exception error) {
-        if (!Failures.hasCode(error, Status.Code.IOError)) {
+        if (!RocksErrors.hasCode(error, Status.Code.IOError)) {
             return error;
         }
         try {

@@ -16,10 +16,10 @@ final class Monitor {
 
     private final RocksDB db;
     private final Families families;
-    private final Failures failures;
+    private final RocksErrors failures;
     private boolean isClosed;
 
-    Monitor(RocksDB db, Families families, Failures failures) {
+    Monitor(RocksDB db, Families families, RocksErrors failures) {
         this.db = db;
         this.families = families;
         this.failures = failures;

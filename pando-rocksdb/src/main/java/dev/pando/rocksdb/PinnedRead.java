@@ -12,7 +12,7 @@ final class PinnedRead extends Scope {
     private final ReadOptions options;
     private final Families.Handles handles;
 
-    PinnedRead(Database database) {
+    PinnedRead(OpenDatabase database) {
         super(database);
         database.scopes.register(this);
         handles = database.families.acquire();

@@ -40,7 +40,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
         implements FileStateMachine<C, R>, ConcurrentQueryable<Q, A>, AutoCloseable {
     private final QueryType<Q, A> queryType;
     private final MachineContext machineContext;
-    private final Database database;
+    private final OpenDatabase database;
 
     /** The writes of completed commands that the database does not have yet. */
     private final WriteSet buffered = new WriteSet();
@@ -69,7 +69,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
         Objects.requireNonNull(context, "The context is null. Register the state machine with machineInDirectory().");
         this.queryType = Objects.requireNonNull(queryType, "queryType");
         this.machineContext = context;
-        this.database = new Database(context, List.of(families), Objects.requireNonNull(tuning, "tuning"));
+        this.database = new OpenDatabase(context, List.of(families), Objects.requireNonNull(tuning, "tuning"));
         context.closeIfFactoryFails(database::close);
     }
 
@@ -81,7 +81,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     @Override
     public final R apply(CommandContext context, C command) {
-        Transaction transaction = beginCommand();
+        CommandScope transaction = beginCommand();
         try {
             R result = apply(context, command, transaction.batch());
             commit(transaction);
@@ -120,7 +120,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     @Override
     public final void restore(InputStream in) throws IOException {
-        Transaction transaction = beginCommand();
+        CommandScope transaction = beginCommand();
         try {
             transaction.clearPermanently(); // Pando discards an instance whose restore fails
             restore(in, transaction.batch());
@@ -137,19 +137,19 @@ public abstract class RocksStateMachine<C, R, Q, A>
      * @throws IllegalStateException in a query, or if a command is being applied
      */
     protected final <T extends @Nullable Object> T inspect(Function<RocksReader, T> function) {
-        Transaction transaction = new Transaction(database, buffered, /* isCommand= */ false);
+        CommandScope transaction = new CommandScope(database, buffered, /* isCommand= */ false);
         return AbandonableRun.current().withCleanup(() -> function.apply(transaction.reader()), transaction::finish);
     }
 
-    private Transaction beginCommand() {
-        return new Transaction(database, buffered, /* isCommand= */ true);
+    private CommandScope beginCommand() {
+        return new CommandScope(database, buffered, /* isCommand= */ true);
     }
 
     /**
      * Commits a transaction. Fails if the application's factory is writing to a restored checkpoint, because other
      * members would lack those writes. The context reports changes to a checkpoint only while the factory runs.
      */
-    private void commit(Transaction transaction) {
+    private void commit(CommandScope transaction) {
         transaction.commit();
         boolean hasWrites = !buffered.isEmpty() || database.versionNumber() > 0;
         if (hasWrites && machineContext.changesToCheckpoint().isPresent()) {
@@ -158,7 +158,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
     }
 
     private void update(Consumer<RocksBatch> change) {
-        Transaction transaction = beginCommand();
+        CommandScope transaction = beginCommand();
         try {
             change.accept(transaction.batch());
             commit(transaction);
@@ -169,7 +169,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     /** Writes the buffered writes of completed commands to the database, and then uses the database exclusively. */
     private <T> T betweenCommands(Scope.Access<T> access) {
-        Transaction transaction = new Transaction(database, buffered, /* isCommand= */ false);
+        CommandScope transaction = new CommandScope(database, buffered, /* isCommand= */ false);
         try {
             return transaction.afterBuffered(access);
         } finally {

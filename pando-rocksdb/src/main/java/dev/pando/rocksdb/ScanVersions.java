@@ -8,7 +8,7 @@ import java.util.Objects;
 
 /**
  * A command's scan must not see the command's later writes, so it reads a pinned {@link Version}. This class pins and
- * unpins those versions for one {@link Transaction}, whose monitor guards it. Scans without a write between them share
+ * unpins those versions for one {@link CommandScope}, whose monitor guards it. Scans without a write between them share
  * a version.
  *
  * <p>A version is unpinned when its last scan ends. But a stream that stops early, as with {@code findFirst}, does not
@@ -16,7 +16,7 @@ import java.util.Objects;
  * collector finds that no scan refers to it.
  */
 final class ScanVersions {
-    private final Database database;
+    private final OpenDatabase database;
     private final Map<Long, Pin> byNumber = new HashMap<>();
     private final ReferenceQueue<Version> unreachable = new ReferenceQueue<>();
 
@@ -32,7 +32,7 @@ final class ScanVersions {
         }
     }
 
-    ScanVersions(Database database) {
+    ScanVersions(OpenDatabase database) {
         this.database = database;
     }
 

@@ -19,7 +19,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * The period in which one command ({@link Transaction}) or query ({@link PinnedRead}) may use the database. This class
+ * The period in which one command ({@link CommandScope}) or query ({@link PinnedRead}) may use the database. This class
  * implements the readers and scans that the application receives.
  *
  * <p>The application may keep a reader too long, and RocksDB crashes the JVM if a freed object is used. Each use
@@ -30,12 +30,12 @@ abstract class Scope {
     /** RocksDB holds all values of one multi-get outside the heap. */
     private static final int MAX_MULTI_GET_KEYS = 32;
 
-    final Database database;
+    final OpenDatabase database;
     final OpenCursors cursors = new OpenCursors();
 
     private boolean isClosed;
 
-    Scope(Database database) {
+    Scope(OpenDatabase database) {
         this.database = database;
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the open {@link Scope}s of a database: any number of queries, and at most one {@link Transaction}. It rejects
+ * Tracks the open {@link Scope}s of a database: any number of queries, and at most one {@link CommandScope}. It rejects
  * a scope that would disturb a command, and closes all scopes before the database frees its native objects.
  * Thread-safe.
  */
@@ -18,7 +18,7 @@ final class Scopes {
 
     private final Path directory;
     private final Set<PinnedRead> reads = new HashSet<>();
-    private @Nullable Transaction transaction;
+    private @Nullable CommandScope transaction;
 
     /** The failure that left only some of a command's writes in the database; null if there was none. */
     private @Nullable Throwable brokenBy;
@@ -50,7 +50,7 @@ final class Scopes {
      * RocksStateMachine#inspect}, this method waits, because that thread must not make a command fail. Any other
      * overlap is the application's mistake, and throws.
      */
-    synchronized void begin(Transaction next) {
+    synchronized void begin(CommandScope next) {
         checkNotInQuery();
         while (transaction != null) {
             if (transaction.isCommand || transaction.thread.equals(next.thread)) {

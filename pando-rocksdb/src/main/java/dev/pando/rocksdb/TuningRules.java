@@ -7,8 +7,8 @@ import org.rocksdb.Env;
 import org.rocksdb.Options;
 
 /**
- * An application may tune RocksDB's options. {@link Database} then calls this class to reject options that would make
- * members differ, break checkpoints, or hide corruption. {@link DefaultOptions} rejects comparators.
+ * An application may tune RocksDB's options. {@link OpenDatabase} then calls this class to reject options that would
+ * make members differ, break checkpoints, or hide corruption. {@link DefaultOptions} rejects comparators.
  */
 final class TuningRules {
     private TuningRules() {}

@@ -22,7 +22,7 @@ import org.rocksdb.RocksDBException;
  * has changed. {@link #undo(WriteSet)} copies them back from the pinned version.
  *
  * <p>The newest records are on the heap, and full chunks of them move to a temporary file. Guarded by the monitor of
- * its {@link Transaction}.
+ * its {@link CommandScope}.
  */
 final class UndoLog {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -32,7 +32,7 @@ final class UndoLog {
     private static final int SINGLE_KEY = -1;
     private static final int NO_BOUND = -2;
 
-    private final Database database;
+    private final OpenDatabase database;
     private final Version before;
     private final ByteArrayOutputStream tail = new ByteArrayOutputStream();
     private final DataOutputStream out = new DataOutputStream(tail);
@@ -41,7 +41,7 @@ final class UndoLog {
 
     private record Chunk(int length, long checksum) {}
 
-    UndoLog(Database database) {
+    UndoLog(OpenDatabase database) {
         this.database = database;
         this.before = database.pin();
     }

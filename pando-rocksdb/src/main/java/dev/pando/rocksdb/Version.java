@@ -3,7 +3,7 @@ package dev.pando.rocksdb;
 import org.rocksdb.Snapshot;
 
 /**
- * A state of a database that stays readable during later writes, from {@link Database#pin} until {@link
+ * A state of a database that stays readable during later writes, from {@link OpenDatabase#pin} until {@link
  * Database#unpin}.
  *
  * @param snapshot RocksDB's snapshot, which is unrelated to a Raft snapshot

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that wait on the heap until {@link Database#drain} passes them to RocksDB as one batch. Only the last write to
- * each key is kept. Not thread-safe.
+ * Writes that wait on the heap until {@link OpenDatabase#drain} passes them to RocksDB as one batch. Only the last
+ * write to each key is kept. Not thread-safe.
  */
 final class WriteSet {
     /** The value of a deleted key, compared by identity. */

@@ -89,7 +89,7 @@ final class Writer {
             db.write(notWaiting, batch);
             return true;
         } catch (RocksDBException e) {
-            if (Failures.hasCode(e, Status.Code.Incomplete)) {
+            if (RocksErrors.hasCode(e, Status.Code.Incomplete)) {
                 return false;
             }
             throw e;

@@ -12,7 +12,7 @@ import dev.pando.service.Bank.Place;
 import dev.pando.service.Bank.Receipt;
 import dev.pando.service.calls.CommandCodec;
 import dev.pando.service.calls.QueryCodec;
-import dev.pando.service.declarations.Outcome;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.keys.RequestKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -66,13 +66,14 @@ final class FormatsTest {
 
     @Test
     void outcomeIsAJsonObject() {
-        Codec<Outcome> codec = Bank.SERVICE.definition().type().results();
-        assertFormat(codec, new Outcome.Result("deposit", new Receipt(5), null), hex(RECEIPT));
+        Codec<ServiceOutcome> codec = Bank.SERVICE.definition().type().results();
+        assertFormat(codec, new ServiceOutcome.Result("deposit", new Receipt(5), null), hex(RECEIPT));
         assertFormat(
                 codec,
-                new Outcome.Failure("overdrawn", Map.of("missing", 1L), "No."),
+                new ServiceOutcome.Failure("overdrawn", Map.of("missing", 1L), "No."),
                 hex("{'type':'overdrawn','value':{'missing':1},'@uncompared':'No.'}"));
-        assertFormat(codec, new Outcome.Stored("{}"), hex("{'type':'@duplicate','value':null,'@uncompared':'{}'}"));
+        assertFormat(
+                codec, new ServiceOutcome.Stored("{}"), hex("{'type':'@duplicate','value':null,'@uncompared':'{}'}"));
     }
 
     private static String snapshotOf(Replica replica) throws IOException {

@@ -11,7 +11,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.internal.evolution.ResultDigester;
 import dev.pando.internal.evolution.ResultFormat;
 import dev.pando.service.Bank.Receipt;
-import dev.pando.service.declarations.Outcome;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.tools.Reply;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -89,9 +89,9 @@ final class OutcomesTest {
             throw new Conflict();
         });
         try (Replica replica = new Replica(handlers, directory)) {
-            Outcome outcome = replica.machine.apply(Replica.Context.at(0, 0), new Counts());
+            ServiceOutcome outcome = replica.machine.apply(Replica.Context.at(0, 0), new Counts());
             assertThat(outcome)
-                    .isEqualTo(new Outcome.Failure("conflict", Map.of("orders", new Conflict().orders), null));
+                    .isEqualTo(new ServiceOutcome.Failure("conflict", Map.of("orders", new Conflict().orders), null));
             assertThat(checksum(service, outcome)).isNotZero();
         }
     }
@@ -122,7 +122,7 @@ final class OutcomesTest {
         }
     }
 
-    private static Outcome decode(String json) {
+    private static ServiceOutcome decode(String json) {
         return Bank.SERVICE
                 .definition()
                 .type()
@@ -137,20 +137,21 @@ final class OutcomesTest {
                 .isEqualTo(overdrawn(5, null));
     }
 
-    private static Outcome receipt(long balance) {
-        return new Outcome.Result("deposit", new Receipt(balance), null);
+    private static ServiceOutcome receipt(long balance) {
+        return new ServiceOutcome.Result("deposit", new Receipt(balance), null);
     }
 
-    private static Outcome overdrawn(long missing, String message) {
-        return new Outcome.Failure("overdrawn", Map.of("missing", missing), message);
+    private static ServiceOutcome overdrawn(long missing, String message) {
+        return new ServiceOutcome.Failure("overdrawn", Map.of("missing", missing), message);
     }
 
-    private static long checksum(Outcome outcome) {
+    private static long checksum(ServiceOutcome outcome) {
         return checksum(Bank.SERVICE, outcome);
     }
 
-    private static long checksum(Service service, Outcome outcome) {
-        ResultFormat<Outcome> format = new ResultFormat<>(service.definition().type());
+    private static long checksum(Service service, ServiceOutcome outcome) {
+        ResultFormat<ServiceOutcome> format =
+                new ResultFormat<>(service.definition().type());
         return new ResultDigester(format).add(1, format.encode(outcome));
     }
 
@@ -160,7 +161,7 @@ final class OutcomesTest {
         assertThat(checksum(overdrawn(1, "No.")))
                 .isEqualTo(checksum(overdrawn(1, "Nein.")))
                 .isNotEqualTo(checksum(overdrawn(2, "No.")));
-        assertThat(checksum(new Outcome.Stored("{}"))).isEqualTo(checksum(new Outcome.Stored(null)));
+        assertThat(checksum(new ServiceOutcome.Stored("{}"))).isEqualTo(checksum(new ServiceOutcome.Stored(null)));
     }
 
     @SuppressWarnings("serial")
@@ -238,7 +239,7 @@ final class OutcomesTest {
     void replayedOutcomeThatWouldChangeFailsEachCallerAndKeepsItsChecksum(boolean isError) {
         try (Replica replica = fetching(new Dog(), "Gone.")) {
             ServiceClient client = replica.client(PETS).withKey("k");
-            Outcome outcome = replica.machine.apply(Replica.Context.at(0, 0), new Fetch(isError));
+            ServiceOutcome outcome = replica.machine.apply(Replica.Context.at(0, 0), new Fetch(isError));
             byte[] json = PETS.definition().type().results().encode(outcome);
             List<ThrowingCallable> firstAndDuplicateAndHttp = List.of(
                     () -> client.submit(new Fetch(isError)),
@@ -250,9 +251,9 @@ final class OutcomesTest {
                         .isInstanceOf(OutcomeUnknownException.class)
                         .hasMessageContainingAll("was applied", "Dog");
             }
-            Outcome unchecked = isError
-                    ? new Outcome.Failure("lost", Map.of("pet", new Pet()), "Gone.")
-                    : new Outcome.Result("fetch", new Dog(), null);
+            ServiceOutcome unchecked = isError
+                    ? new ServiceOutcome.Failure("lost", Map.of("pet", new Pet()), "Gone.")
+                    : new ServiceOutcome.Result("fetch", new Dog(), null);
             assertThat(checksum(PETS, outcome)).isEqualTo(checksum(PETS, unchecked));
         }
     }

@@ -7,7 +7,7 @@ import dev.pando.MachineContext;
 import dev.pando.rocksdb.RocksBatch;
 import dev.pando.rocksdb.RocksReader;
 import dev.pando.service.calls.MachineClient;
-import dev.pando.service.declarations.Outcome;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.handlers.HandlerSet;
 import dev.pando.service.replay.HeapMachine;
 import dev.pando.service.replay.ServiceMachine;
@@ -51,11 +51,11 @@ final class Replica implements AutoCloseable {
                 new Class<?>[] {Machine.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("submit") ? apply(service, (Command<?>) arguments[0]) : null);
-        return new MachineClient(service.definition(), (Machine<Command<?>, Outcome>) handle);
+        return new MachineClient(service.definition(), (Machine<Command<?>, ServiceOutcome>) handle);
     }
 
-    private Outcome apply(Service service, Command<?> command) {
-        Outcome outcome = machine.apply(
+    private ServiceOutcome apply(Service service, Command<?> command) {
+        ServiceOutcome outcome = machine.apply(
                 Context.at(timeMs, 0), copy(service.definition().type().commands(), command));
         return copy(service.definition().type().results(), outcome);
     }

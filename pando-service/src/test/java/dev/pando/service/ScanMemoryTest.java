@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.OverloadedException;
 import dev.pando.internal.limit.CallMemory;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.OutcomeJson;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.indexes.Indexes;
 import dev.pando.service.rows.Tree;
 import dev.pando.service.tables.TableReader;
@@ -91,8 +91,9 @@ final class ScanMemoryTest {
     @Test
     void endlessResultOfAQueryFailsAndReleasesItsMemory() {
         Service service = Service.named("texts").query("listing", Listing.class);
-        Outcome endless = new Outcome.Result("listing", Collections.nCopies(Integer.MAX_VALUE, "text"), null);
-        Outcome large = new Outcome.Result("listing", Collections.nCopies(50_000, "text"), null);
+        ServiceOutcome endless =
+                new ServiceOutcome.Result("listing", Collections.nCopies(Integer.MAX_VALUE, "text"), null);
+        ServiceOutcome large = new ServiceOutcome.Result("listing", Collections.nCopies(50_000, "text"), null);
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> OutcomeJson.encode(service.definition().declarations(), endless, memory))

@@ -28,7 +28,7 @@ final class JdbcConnectionMutants {
                     "jdbc-mixes-durable-states",
                     "Reads of two durable states need no confirmation.",
                     JDBC.edit(
-                            "internal/transaction/Transaction",
+                            "internal/transaction/TrackedTransaction",
                             "(matched != null && !matched.equals(durable))",
                             "false")),
             Mutant.of(
@@ -123,7 +123,7 @@ final class JdbcConnectionMutants {
                     "A commit succeeds although the lost lock has failed its transaction.",
                     JDBC.edit(
                             "internal/connection/SqlTransaction",
-                            "if (life.state() == Transaction.State.ENDED) {",
+                            "if (life.state() == TrackedTransaction.State.ENDED) {",
                             "if (life.isOver()) {")),
             Mutant.of(
                     "jdbc-cancels-another-statement",

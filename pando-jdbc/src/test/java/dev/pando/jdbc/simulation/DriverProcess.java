@@ -4,7 +4,7 @@ import dev.pando.Consistency;
 import dev.pando.RaftOptions;
 import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
-import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
@@ -31,7 +31,7 @@ final class DriverProcess {
     private int maxEntryBytes;
     private LocalMember member;
     private DriverStore store;
-    private Database database;
+    private MemberDatabase database;
 
     DriverProcess(SimulatedThreads threads, Duration lease) {
         this.threads = threads;
@@ -61,7 +61,7 @@ final class DriverProcess {
     boolean attach(LocalMember running) {
         if (database == null && store != null) {
             member = running;
-            database = new Database(member, () -> store, OPTIONS, maxEntryBytes, lease, threads);
+            database = new MemberDatabase(member, () -> store, OPTIONS, maxEntryBytes, lease, threads);
         }
         return database != null;
     }

@@ -4,7 +4,7 @@ import static dev.pando.jdbc.simulation.JournalOracle.require;
 
 import dev.pando.Consistency;
 import dev.pando.jdbc.Payments;
-import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.simulation.JournalOracle.Read;
 import dev.pando.testkit.world.SeededRandom;
 import java.sql.Connection;
@@ -220,7 +220,7 @@ final class Scenarios {
 
     /** Runs a slow migration as Flyway does. It makes its change through a second connection. */
     void migrate(int version) throws SQLException {
-        db.setClientInfo(Database.KEEP_LOCK, "true");
+        db.setClientInfo(MemberDatabase.KEEP_LOCK, "true");
         db.setAutoCommit(false);
         if (number(sql, latestOf(JournalOracle.HISTORY + version)) != 0) {
             return;
@@ -256,7 +256,7 @@ final class Scenarios {
                 db.setAutoCommit(true);
             }
             db.setReadOnly(false);
-            db.setClientInfo(Database.KEEP_LOCK, "false");
+            db.setClientInfo(MemberDatabase.KEEP_LOCK, "false");
             return true;
         } catch (SQLException e) {
             require(

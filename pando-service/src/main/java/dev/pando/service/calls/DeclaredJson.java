@@ -11,9 +11,9 @@ import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.declarations.EncodedOutcome;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.OutcomeJson;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.support.Futures;
 import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
@@ -90,14 +90,14 @@ public record DeclaredJson(ServiceDefinition service) implements JsonService {
 
     @Override
     public JsonCalls on(Member member) {
-        Machine<Command<?>, Outcome> machine = service.machineOn(member);
+        Machine<Command<?>, ServiceOutcome> machine = service.machineOn(member);
         return new Calls(service, member, machine, machine.queries(service.queries()));
     }
 
     private record Calls(
             ServiceDefinition service,
             Member member,
-            Machine<Command<?>, Outcome> machine,
+            Machine<Command<?>, ServiceOutcome> machine,
             Queries<Query<?>, EncodedOutcome> queries)
             implements JsonCalls {
         @Override
@@ -107,7 +107,7 @@ public record DeclaredJson(ServiceDefinition service) implements JsonService {
                     () -> start(command, json, key, principal), outcome -> Reply.of(command, encode(command, outcome)));
         }
 
-        private CompletableFuture<Outcome> start(
+        private CompletableFuture<ServiceOutcome> start(
                 String name, byte[] json, @Nullable String key, @Nullable String principal) {
             KeyedRetries retries = new KeyedRetries(service, queries);
             Command<?> command;
@@ -133,8 +133,8 @@ public record DeclaredJson(ServiceDefinition service) implements JsonService {
         }
 
         /** Later commands may have changed a result on the heap since it was frozen. */
-        private byte[] encode(String command, Outcome outcome) {
-            if (outcome instanceof Outcome.Result result && result.frozen != null) {
+        private byte[] encode(String command, ServiceOutcome outcome) {
+            if (outcome instanceof ServiceOutcome.Result result && result.frozen != null) {
                 Inexact.check(result.warning);
                 return OutcomeJson.ofEncodedResult(command, result.frozen);
             }

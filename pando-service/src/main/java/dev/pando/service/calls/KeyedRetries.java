@@ -8,8 +8,8 @@ import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.calls.CommandCodec.Keyed;
 import dev.pando.service.declarations.EncodedOutcome;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.support.Futures;
 import dev.pando.service.tools.KeyLookup;
 import java.time.Duration;
@@ -24,7 +24,7 @@ record KeyedRetries(ServiceDefinition service, Queries<Query<?>, EncodedOutcome>
      *
      * @param timeout null for the default
      */
-    Outcome recover(Command<?> command, RuntimeException failure, @Nullable Duration timeout) {
+    ServiceOutcome recover(Command<?> command, RuntimeException failure, @Nullable Duration timeout) {
         if (!(command instanceof Keyed keyed) || !KeyLookup.isNeededAfter(failure)) {
             throw failure;
         }
@@ -35,7 +35,7 @@ record KeyedRetries(ServiceDefinition service, Queries<Query<?>, EncodedOutcome>
     }
 
     /** Returns a future that ends as a command's call does, unless the first outcome replaces its failure. */
-    CompletableFuture<Outcome> recover(Command<?> command, CompletableFuture<Outcome> call) {
+    CompletableFuture<ServiceOutcome> recover(Command<?> command, CompletableFuture<ServiceOutcome> call) {
         if (!(command instanceof Keyed keyed)) {
             return call;
         }
@@ -47,7 +47,7 @@ record KeyedRetries(ServiceDefinition service, Queries<Query<?>, EncodedOutcome>
     }
 
     /** See {@link KeyLookup#firstOutcome}. */
-    CompletableFuture<Outcome> find(KeyLookup lookup, RuntimeException rejection) {
+    CompletableFuture<ServiceOutcome> find(KeyLookup lookup, RuntimeException rejection) {
         Query<?> query = new QueryCodec.OfTool(lookup.toQuery());
         CompletableFuture<Supplier<EncodedOutcome>> response = Futures.recover(
                 Futures.convert(() -> queries.readAsync(query, Consistency.LINEARIZABLE), value -> () -> value),
@@ -64,9 +64,9 @@ record KeyedRetries(ServiceDefinition service, Queries<Query<?>, EncodedOutcome>
         return KeyLookup.of(type.name(), keyed.key());
     }
 
-    private static Outcome firstOutcome(
+    private static ServiceOutcome firstOutcome(
             KeyLookup lookup, RuntimeException rejection, Supplier<EncodedOutcome> response) {
         byte[] json = lookup.firstOutcome(rejection, () -> response.get().json());
-        return new Outcome.Stored(new String(json, UTF_8));
+        return new ServiceOutcome.Stored(new String(json, UTF_8));
     }
 }

@@ -9,7 +9,7 @@ import dev.pando.Raft;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.declarations.EncodedOutcome;
-import dev.pando.service.declarations.Outcome;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.store.SharedStore;
 import dev.pando.service.support.Futures;
 import dev.pando.service.tools.BuiltIn;
@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * so in a service with a write lock, each command of a thread starts only once its earlier ones have ended. Immutable.
  */
 record LockWaits(
-        ServiceDefinition service, Machine<Command<?>, Outcome> machine, Queries<Query<?>, EncodedOutcome> queries) {
+        ServiceDefinition service,
+        Machine<Command<?>, ServiceOutcome> machine,
+        Queries<Query<?>, EncodedOutcome> queries) {
     private static final Query<?> TURN = new QueryCodec.OfTool(BuiltIn.awaitTurn());
 
     /** Bounds the commands of the process that wait for earlier ones, which the member has not counted yet. */
@@ -43,7 +45,7 @@ record LockWaits(
             ThreadLocal.withInitial(() -> CompletableFuture.completedFuture(true));
 
     /** @param timeout null for the default */
-    Outcome submit(Command<?> command, @Nullable Duration timeout) {
+    ServiceOutcome submit(Command<?> command, @Nullable Duration timeout) {
         if (service.hasWriteLock() && !isOfStore(command)) {
             awaitEarlier(
                     Objects.requireNonNullElseGet(timeout, () -> Raft.options().appendTimeout()));
@@ -67,22 +69,23 @@ record LockWaits(
         }
     }
 
-    CompletableFuture<Outcome> submitAsync(Command<?> command) {
+    CompletableFuture<ServiceOutcome> submitAsync(Command<?> command) {
         if (!service.hasWriteLock() || isOfStore(command)) {
             return machine.submitAsync(command);
         }
         Codec<Command<?>> codec = service.type().commands();
         byte[] encoded = codec.encode(command); // the caller may change its object after this call
         CompletableFuture<?> earlier = EARLIER.get();
-        Supplier<CompletableFuture<Outcome>> start = () -> submitInAnyOrder(codec.decode(encoded));
-        CompletableFuture<Outcome> result = earlier.isDone() ? start.get() : startAfter(earlier, encoded.length, start);
+        Supplier<CompletableFuture<ServiceOutcome>> start = () -> submitInAnyOrder(codec.decode(encoded));
+        CompletableFuture<ServiceOutcome> result =
+                earlier.isDone() ? start.get() : startAfter(earlier, encoded.length, start);
         // The change of threads keeps a long line of immediate failures from overflowing the stack.
         EARLIER.set(CompletableFuture.allOf(earlier, result).exceptionallyAsync(failure -> null));
         return result;
     }
 
-    private static CompletableFuture<Outcome> startAfter(
-            CompletableFuture<?> earlier, int commandBytes, Supplier<CompletableFuture<Outcome>> start) {
+    private static CompletableFuture<ServiceOutcome> startAfter(
+            CompletableFuture<?> earlier, int commandBytes, Supplier<CompletableFuture<ServiceOutcome>> start) {
         int bytes = commandBytes + BYTES_PER_CALL;
         boolean isAdmitted = QUEUED_BYTES.tryAcquire(bytes);
         if (!isAdmitted) {
@@ -97,8 +100,8 @@ record LockWaits(
         return command instanceof SharedStore.Request;
     }
 
-    CompletableFuture<Outcome> submitInAnyOrder(Command<?> command) {
-        CompletableFuture<Outcome> call = machine.submitAsync(command);
+    CompletableFuture<ServiceOutcome> submitInAnyOrder(Command<?> command) {
+        CompletableFuture<ServiceOutcome> call = machine.submitAsync(command);
         if (!service.hasWriteLock()) {
             return call;
         }
@@ -112,11 +115,11 @@ record LockWaits(
     }
 
     /** A member receives the outcome as the leader has encoded it, and a client receives it decoded. */
-    private static Optional<Duration> waitIn(Outcome outcome) {
-        if (outcome instanceof Outcome.Evaluated evaluated) {
+    private static Optional<Duration> waitIn(ServiceOutcome outcome) {
+        if (outcome instanceof ServiceOutcome.Evaluated evaluated) {
             return LockedOut.waitIn(evaluated.json());
         }
-        if (outcome instanceof Outcome.Failure failure && failure.name().equals(LockedOut.ERROR)) {
+        if (outcome instanceof ServiceOutcome.Failure failure && failure.name().equals(LockedOut.ERROR)) {
             return Optional.of(LockedOut.parseWait(Objects.requireNonNull(failure.message())));
         }
         return Optional.empty();

@@ -13,8 +13,8 @@ import dev.pando.service.Query;
 import dev.pando.service.ServiceClient;
 import dev.pando.service.declarations.EncodedOutcome;
 import dev.pando.service.declarations.ErrorType;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.keys.RequestKey;
 import dev.pando.service.support.Futures;
 import dev.pando.service.tools.Inexact;
@@ -30,18 +30,18 @@ import org.jspecify.annotations.Nullable;
 /** Calls a service through the handle of its state machine, and turns outcomes into results and errors. Immutable. */
 public final class MachineClient implements ServiceClient {
     private final ServiceDefinition service;
-    private final Machine<Command<?>, Outcome> machine;
+    private final Machine<Command<?>, ServiceOutcome> machine;
     private final Queries<Query<?>, EncodedOutcome> queries;
     private final LockWaits commands;
     private final KeyedRetries retries;
     private final @Nullable RequestKeying key;
 
-    public MachineClient(ServiceDefinition service, Machine<Command<?>, Outcome> machine) {
+    public MachineClient(ServiceDefinition service, Machine<Command<?>, ServiceOutcome> machine) {
         this(service, machine, null);
     }
 
     private MachineClient(
-            ServiceDefinition service, Machine<Command<?>, Outcome> machine, @Nullable RequestKeying key) {
+            ServiceDefinition service, Machine<Command<?>, ServiceOutcome> machine, @Nullable RequestKeying key) {
         this.service = service;
         this.machine = machine;
         this.queries = machine.queries(service.queries());
@@ -73,7 +73,7 @@ public final class MachineClient implements ServiceClient {
     }
 
     /** @param timeout null for the default */
-    private Outcome outcomeOf(Command<?> prepared, @Nullable Duration timeout) {
+    private ServiceOutcome outcomeOf(Command<?> prepared, @Nullable Duration timeout) {
         try {
             return commands.submit(prepared, timeout);
         } catch (NotDoneException e) {
@@ -93,7 +93,7 @@ public final class MachineClient implements ServiceClient {
         return Futures.convert(() -> start(prepare(command)), outcome -> resultOf(command, outcome));
     }
 
-    private CompletableFuture<Outcome> start(Command<?> prepared) {
+    private CompletableFuture<ServiceOutcome> start(Command<?> prepared) {
         return retries.recover(prepared, commands.submitAsync(prepared));
     }
 
@@ -162,7 +162,7 @@ public final class MachineClient implements ServiceClient {
     }
 
     @SuppressWarnings({"unchecked", "NullAway"}) // the handler has returned an R, which may be a nullable type
-    private <R extends @Nullable Object> R resultOf(Command<R> command, Outcome outcome) {
+    private <R extends @Nullable Object> R resultOf(Command<R> command, ServiceOutcome outcome) {
         return (R) valueOf(command, outcome);
     }
 
@@ -171,18 +171,18 @@ public final class MachineClient implements ServiceClient {
         return (R) valueOf(query, outcome.decode());
     }
 
-    private @Nullable Object valueOf(Object request, Outcome outcome) {
-        if (outcome instanceof Outcome.Evaluated evaluated) {
+    private @Nullable Object valueOf(Object request, ServiceOutcome outcome) {
+        if (outcome instanceof ServiceOutcome.Evaluated evaluated) {
             return valueOf(request, decode(evaluated.json()));
         }
-        if (outcome instanceof Outcome.Stored stored) {
+        if (outcome instanceof ServiceOutcome.Stored stored) {
             return valueOf(request, decode(stored));
         }
-        if (outcome instanceof Outcome.Failure failure) {
+        if (outcome instanceof ServiceOutcome.Failure failure) {
             Inexact.check(failure.message());
             throw exceptionOf(failure);
         }
-        Outcome.Result result = (Outcome.Result) outcome;
+        ServiceOutcome.Result result = (ServiceOutcome.Result) outcome;
         Inexact.check(result.warning);
         if (result.frozen == null) {
             return result.value;
@@ -190,11 +190,11 @@ public final class MachineClient implements ServiceClient {
         try {
             return service.declarations().request(request.getClass()).result().decode(result.frozen);
         } catch (IllegalArgumentException e) {
-            throw Outcome.undecodable(e);
+            throw ServiceOutcome.undecodable(e);
         }
     }
 
-    private Outcome decode(Outcome.Stored stored) {
+    private ServiceOutcome decode(ServiceOutcome.Stored stored) {
         String json = stored.json();
         if (json == null) {
             throw Reply.resultNotKept();
@@ -202,15 +202,15 @@ public final class MachineClient implements ServiceClient {
         return decode(json.getBytes(UTF_8));
     }
 
-    private Outcome decode(byte[] json) {
+    private ServiceOutcome decode(byte[] json) {
         try {
             return service.type().results().decode(json);
         } catch (IllegalArgumentException e) {
-            throw Outcome.undecodable(e);
+            throw ServiceOutcome.undecodable(e);
         }
     }
 
-    private RuntimeException exceptionOf(Outcome.Failure failure) {
+    private RuntimeException exceptionOf(ServiceOutcome.Failure failure) {
         if (service.declarations().named(failure.name()) instanceof ErrorType error) {
             return error.toException(failure);
         }

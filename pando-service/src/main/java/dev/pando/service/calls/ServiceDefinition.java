@@ -9,9 +9,9 @@ import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.declarations.Declarations;
 import dev.pando.service.declarations.EncodedOutcome;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.OutcomeJson;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.keys.KeyLimits;
 import dev.pando.service.tools.RemoteService;
 
@@ -19,12 +19,12 @@ import dev.pando.service.tools.RemoteService;
 public final class ServiceDefinition {
     private final Declarations declarations;
     private final KeyLimits keyLimits;
-    private final MachineType<Command<?>, Outcome> type;
+    private final MachineType<Command<?>, ServiceOutcome> type;
     private final QueryType<Query<?>, EncodedOutcome> queries;
     private final boolean hasWriteLock;
 
     public ServiceDefinition(Declarations declarations, KeyLimits keyLimits, int version) {
-        Codec<Outcome> outcomes = OutcomeJson.codec(declarations);
+        Codec<ServiceOutcome> outcomes = OutcomeJson.codec(declarations);
         this.declarations = declarations;
         this.keyLimits = keyLimits;
         this.type = new MachineType<>(
@@ -37,7 +37,7 @@ public final class ServiceDefinition {
         return type.name();
     }
 
-    public Machine<Command<?>, Outcome> machineOn(Member member) {
+    public Machine<Command<?>, ServiceOutcome> machineOn(Member member) {
         try {
             return member.machine(type);
         } catch (IllegalArgumentException e) {
@@ -53,7 +53,7 @@ public final class ServiceDefinition {
         return queries;
     }
 
-    public MachineType<Command<?>, Outcome> type() {
+    public MachineType<Command<?>, ServiceOutcome> type() {
         return type;
     }
 

@@ -166,7 +166,7 @@ public final class Declarations {
     }
 
     /** Returns the outcome for an exception whose class or superclass is a declared error, and otherwise empty. */
-    public Optional<Outcome> failureOf(Throwable thrown) {
+    public Optional<ServiceOutcome> failureOf(Throwable thrown) {
         return errorOf(thrown).map(error -> error.toReplayedOutcome(thrown));
     }
 
@@ -175,7 +175,7 @@ public final class Declarations {
      *
      * @throws IllegalArgumentException if the caller would decode a field as another value
      */
-    public Optional<Outcome> exactFailureOf(Throwable thrown) {
+    public Optional<ServiceOutcome> exactFailureOf(Throwable thrown) {
         errorOf(thrown).ifPresent(error -> error.requireExact(thrown));
         return errorOf(thrown).map(error -> error.toOutcome(thrown));
     }

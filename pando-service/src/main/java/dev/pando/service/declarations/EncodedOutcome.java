@@ -13,14 +13,14 @@ public final class EncodedOutcome {
     private final byte[] json;
 
     /** Transient, so that the testkit does not compare it. */
-    private final transient Codec<Outcome> outcomes;
+    private final transient Codec<ServiceOutcome> outcomes;
 
-    public EncodedOutcome(byte[] json, Codec<Outcome> outcomes) {
+    public EncodedOutcome(byte[] json, Codec<ServiceOutcome> outcomes) {
         this.json = json;
         this.outcomes = outcomes;
     }
 
-    public static Codec<EncodedOutcome> codec(Codec<Outcome> outcomes) {
+    public static Codec<EncodedOutcome> codec(Codec<ServiceOutcome> outcomes) {
         return new Codec<>() {
             @Override
             public byte[] encode(EncodedOutcome outcome) {
@@ -38,7 +38,7 @@ public final class EncodedOutcome {
         return json;
     }
 
-    public Outcome decode() {
+    public ServiceOutcome decode() {
         return outcomes.decode(json);
     }
 

@@ -109,25 +109,25 @@ public final class ErrorType implements Declarations.Declared {
     }
 
     /** Copies the fields, because they may refer to the state. */
-    Outcome.Failure toOutcome(Throwable error) {
+    ServiceOutcome.Failure toOutcome(Throwable error) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         parts.forEach((field, part) -> fields.put(field, part.copyFrom(error)));
-        return new Outcome.Failure(name, fields, Inexact.escape(error.getMessage()));
+        return new ServiceOutcome.Failure(name, fields, Inexact.escape(error.getMessage()));
     }
 
     /** Like {@link #toOutcome}, with a warning in place of the message if a field would arrive as another value. */
-    Outcome.Failure toReplayedOutcome(Throwable error) {
-        Outcome.Failure failure = toOutcome(error);
+    ServiceOutcome.Failure toReplayedOutcome(Throwable error) {
+        ServiceOutcome.Failure failure = toOutcome(error);
         String warning = Inexact.warningOf(() -> requireExact(error));
-        return warning == null ? failure : new Outcome.Failure(name, failure.fields(), warning);
+        return warning == null ? failure : new ServiceOutcome.Failure(name, failure.fields(), warning);
     }
 
-    public RuntimeException toException(Outcome.Failure failure) {
+    public RuntimeException toException(ServiceOutcome.Failure failure) {
         RuntimeException error = type.cast(Unchecked.call(() -> constructor.newInstance(failure.message())));
         parts.forEach((field, part) -> {
             Object value = failure.fields().get(field);
             if (value instanceof Uncopied uncopied) {
-                throw Outcome.undecodable(uncopied.reason());
+                throw ServiceOutcome.undecodable(uncopied.reason());
             }
             Object received =
                     value == null ? part.property().absentValue() : part.json().copyForCaller(value);

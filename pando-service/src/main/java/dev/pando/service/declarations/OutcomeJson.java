@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes an {@link Outcome} as a JSON object, which members compare like any result of a {@link JsonCodec}.
+ * Encodes an {@link ServiceOutcome} as a JSON object, which members compare like any result of a {@link JsonCodec}.
  *
  * <pre>{@code
  * {"type":"place","value":{"id":7}}
@@ -50,22 +50,23 @@ public final class OutcomeJson {
         this.declarations = declarations;
     }
 
-    public static Codec<Outcome> codec(Declarations declarations) {
+    public static Codec<ServiceOutcome> codec(Declarations declarations) {
         OutcomeJson format = new OutcomeJson(declarations);
         SimpleModule module = new SimpleModule();
-        module.addSerializer(Outcome.class, new JsonSerializer<Outcome>() {
+        module.addSerializer(ServiceOutcome.class, new JsonSerializer<ServiceOutcome>() {
             @Override
-            public void serialize(Outcome outcome, JsonGenerator out, SerializerProvider unused) throws IOException {
+            public void serialize(ServiceOutcome outcome, JsonGenerator out, SerializerProvider unused)
+                    throws IOException {
                 format.write(outcome, out);
             }
         });
-        module.addDeserializer(Outcome.class, new JsonDeserializer<Outcome>() {
+        module.addDeserializer(ServiceOutcome.class, new JsonDeserializer<ServiceOutcome>() {
             @Override
-            public Outcome deserialize(JsonParser in, DeserializationContext unused) throws IOException {
+            public ServiceOutcome deserialize(JsonParser in, DeserializationContext unused) throws IOException {
                 return format.read(in);
             }
         });
-        return JsonCodec.of(Outcome.class, JsonType.newMapper().registerModule(module));
+        return JsonCodec.of(ServiceOutcome.class, JsonType.newMapper().registerModule(module));
     }
 
     /** Returns the outcome of a request whose result is already encoded. */
@@ -79,7 +80,7 @@ public final class OutcomeJson {
     }
 
     /** Encodes as the {@link #codec} does, but fails as soon as a limit throws. See {@link MeteredOutput#collect}. */
-    public static byte[] encode(Declarations declarations, Outcome outcome, LongConsumer limit) {
+    public static byte[] encode(Declarations declarations, ServiceOutcome outcome, LongConsumer limit) {
         try {
             return MeteredOutput.collect(encoderOf(declarations, outcome), limit);
         } catch (IOException e) {
@@ -88,7 +89,7 @@ public final class OutcomeJson {
     }
 
     /** Encodes as the {@link #codec} does, within a budget. */
-    public static byte[] encode(Declarations declarations, Outcome outcome, CallMemory memory) {
+    public static byte[] encode(Declarations declarations, ServiceOutcome outcome, CallMemory memory) {
         try {
             return MeteredOutput.collect(encoderOf(declarations, outcome), memory);
         } catch (IOException e) {
@@ -96,7 +97,7 @@ public final class OutcomeJson {
         }
     }
 
-    private static MeteredOutput.Encoder encoderOf(Declarations declarations, Outcome outcome) {
+    private static MeteredOutput.Encoder encoderOf(Declarations declarations, ServiceOutcome outcome) {
         return bytes -> {
             try (JsonGenerator out = GENERATORS.createGenerator(bytes)) {
                 new OutcomeJson(declarations).write(outcome, out);
@@ -108,13 +109,13 @@ public final class OutcomeJson {
         return new IllegalArgumentException("Cannot encode the result as JSON: " + cause.getMessage(), cause);
     }
 
-    private void write(Outcome outcome, JsonGenerator out) throws IOException {
-        if (outcome instanceof Outcome.Evaluated evaluated) {
+    private void write(ServiceOutcome outcome, JsonGenerator out) throws IOException {
+        if (outcome instanceof ServiceOutcome.Evaluated evaluated) {
             out.writeRawValue(evaluated.toString());
             return;
         }
         out.writeStartObject();
-        if (outcome instanceof Outcome.Result result) {
+        if (outcome instanceof ServiceOutcome.Result result) {
             writeType(result.name, out);
             RequestType request = (RequestType) Objects.requireNonNull(declarations.named(result.name));
             request.result().write(result.value, out);
@@ -122,11 +123,11 @@ public final class OutcomeJson {
             if (result.schema != 0) {
                 out.writeNumberField("schema", result.schema);
             }
-        } else if (outcome instanceof Outcome.Failure failure) {
+        } else if (outcome instanceof ServiceOutcome.Failure failure) {
             writeType(failure.name(), out);
             writeFields(failure, out);
             writeUncompared(failure.message(), out);
-        } else if (outcome instanceof Outcome.Stored stored) {
+        } else if (outcome instanceof ServiceOutcome.Stored stored) {
             writeType(Reply.DUPLICATE, out);
             out.writeNull();
             writeUncompared(stored.json(), out);
@@ -140,7 +141,7 @@ public final class OutcomeJson {
         out.writeFieldName(VALUE);
     }
 
-    private void writeFields(Outcome.Failure failure, JsonGenerator out) throws IOException {
+    private void writeFields(ServiceOutcome.Failure failure, JsonGenerator out) throws IOException {
         ErrorType error = (ErrorType) Objects.requireNonNull(declarations.named(failure.name()));
         out.writeStartObject();
         for (String field : failure.fields().keySet()) {
@@ -158,17 +159,17 @@ public final class OutcomeJson {
         }
     }
 
-    private Outcome read(JsonParser in) throws IOException {
+    private ServiceOutcome read(JsonParser in) throws IOException {
         moveToValueOf(TYPE, in);
         String name = in.getText();
         moveToValueOf(VALUE, in);
         if (name.equals(Reply.DUPLICATE)) {
-            return new Outcome.Stored(readUncompared(in));
+            return new ServiceOutcome.Stored(readUncompared(in));
         }
         Declarations.Declared declared = declarations.named(name);
         if (declared instanceof RequestType request) {
             Object value = request.result().read(in);
-            return new Outcome.Result(name, value, null, 0, readUncompared(in));
+            return new ServiceOutcome.Result(name, value, null, 0, readUncompared(in));
         }
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         if (declared instanceof ErrorType error) {
@@ -176,7 +177,7 @@ public final class OutcomeJson {
         } else {
             in.skipChildren(); // an error that only the member's release declares
         }
-        return new Outcome.Failure(name, fields, readUncompared(in));
+        return new ServiceOutcome.Failure(name, fields, readUncompared(in));
     }
 
     private static void moveToValueOf(SerializedString expected, JsonParser in) throws IOException {

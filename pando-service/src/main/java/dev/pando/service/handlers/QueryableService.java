@@ -12,9 +12,9 @@ import dev.pando.service.Query;
 import dev.pando.service.calls.QueryCodec;
 import dev.pando.service.calls.ServiceDefinition;
 import dev.pando.service.declarations.EncodedOutcome;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.OutcomeJson;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.store.SharedStore;
 import dev.pando.service.support.Causes;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * for {@link #run}. The testkit compares the fields of state machines, so those that hold no state are transient.
  */
 public abstract class QueryableService<V>
-        implements StateMachine<Command<?>, Outcome>, Queryable<Query<?>, EncodedOutcome> {
+        implements StateMachine<Command<?>, ServiceOutcome>, Queryable<Query<?>, EncodedOutcome> {
     private final transient HandlerSet<?, V> handlers;
     private final transient ServiceDefinition service;
     private final transient Map<String, RequestStats> stats = new LinkedHashMap<>();
@@ -103,11 +103,11 @@ public abstract class QueryableService<V>
 
     protected final EncodedOutcome run(RequestType type, Callable<?> handler) throws Exception {
         RequestStats counters = statsOf(type);
-        Codec<Outcome> outcomes = service.type().results();
+        Codec<ServiceOutcome> outcomes = service.type().results();
         try {
-            Outcome outcome = counters.time(() -> outcomeOf(type, handler));
+            ServiceOutcome outcome = counters.time(() -> outcomeOf(type, handler));
             byte[] json = OutcomeJson.encode(service.declarations(), outcome, CallMemory.PROCESS);
-            if (outcome instanceof Outcome.Result result) {
+            if (outcome instanceof ServiceOutcome.Result result) {
                 type.resultTrip().check(result.value);
             }
             counters.ended(outcome);
@@ -118,9 +118,9 @@ public abstract class QueryableService<V>
         }
     }
 
-    private Outcome outcomeOf(RequestType type, Callable<?> handler) throws Exception {
+    private ServiceOutcome outcomeOf(RequestType type, Callable<?> handler) throws Exception {
         try {
-            return new Outcome.Result(type.name(), handler.call(), null);
+            return new ServiceOutcome.Result(type.name(), handler.call(), null);
         } catch (RuntimeException e) {
             return service.declarations().exactFailureOf(e).orElseThrow(() -> e);
         }

@@ -3,8 +3,8 @@ package dev.pando.service.handlers;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pando.internal.service.AbandonableRun;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.tools.Overview;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
@@ -52,9 +52,9 @@ public final class RequestStats {
     }
 
     /** Counts a call that has returned a result or a declared error. */
-    public void ended(Outcome outcome) {
+    public void ended(ServiceOutcome outcome) {
         calls.increment();
-        if (outcome instanceof Outcome.Failure) {
+        if (outcome instanceof ServiceOutcome.Failure) {
             declaredErrors.increment();
         }
     }

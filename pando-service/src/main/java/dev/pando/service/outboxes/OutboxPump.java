@@ -4,8 +4,8 @@ import dev.pando.service.agenda.StoredOutboxes;
 import dev.pando.service.agenda.StoredOutboxes.Waiting;
 import dev.pando.service.calls.ServiceDefinition;
 import dev.pando.service.effects.Effect;
+import dev.pando.service.effects.FailureSources;
 import dev.pando.service.effects.HandlerRun;
-import dev.pando.service.effects.OngoingFailures;
 import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.handlers.OutboxRoute;
 import dev.pando.service.store.EffectStore;
@@ -41,7 +41,7 @@ public final class OutboxPump<W, V> {
     private final ServiceDefinition service;
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
-    private final OngoingFailures failures;
+    private final FailureSources failures;
     private final DeliveryLease lease;
     private final DeliveryPlan plan;
 
@@ -65,7 +65,7 @@ public final class OutboxPump<W, V> {
             ServiceDefinition service,
             EffectStore<W, V> store,
             long timeoutNanos,
-            OngoingFailures failures,
+            FailureSources failures,
             DeliveryLease lease) {
         this.failures = failures;
         this.lease = lease;

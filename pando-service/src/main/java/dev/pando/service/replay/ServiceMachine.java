@@ -10,8 +10,8 @@ import dev.pando.service.Command;
 import dev.pando.service.Store;
 import dev.pando.service.calls.CommandCodec.Keyed;
 import dev.pando.service.calls.ServiceDefinition;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.handlers.Deadlines;
 import dev.pando.service.handlers.HandlerSet;
 import dev.pando.service.handlers.QueryableService;
@@ -31,7 +31,7 @@ import java.util.Optional;
 public abstract class ServiceMachine<W, V> extends QueryableService<V> {
     private final transient HandlerSet<W, V> handlers;
     private final transient ServiceDefinition service;
-    private final transient ResultFormat<Outcome> resultFormat;
+    private final transient ResultFormat<ServiceOutcome> resultFormat;
 
     ServiceMachine(HandlerSet<W, V> handlers) {
         super(handlers);
@@ -55,13 +55,13 @@ public abstract class ServiceMachine<W, V> extends QueryableService<V> {
     }
 
     @Override
-    public final Outcome apply(CommandContext context, Command<?> command) {
+    public final ServiceOutcome apply(CommandContext context, Command<?> command) {
         migrate(context);
         Command<?> declared = Keyed.withoutKey(command);
         RequestKey key = Keyed.keyOf(command);
         RequestStats stats = statsOf(service.declarations().request(declared.getClass()));
         try {
-            Outcome outcome = key == null ? handle(context, declared) : applyOnce(context, key, declared);
+            ServiceOutcome outcome = key == null ? handle(context, declared) : applyOnce(context, key, declared);
             stats.ended(outcome);
             return outcome;
         } catch (CommandRejectedException e) {
@@ -73,29 +73,29 @@ public abstract class ServiceMachine<W, V> extends QueryableService<V> {
         }
     }
 
-    private Outcome applyOnce(CommandContext context, RequestKey key, Command<?> command) {
+    private ServiceOutcome applyOnce(CommandContext context, RequestKey key, Command<?> command) {
         UsedKey used = keys().find(key.id());
         key.check(used, keys().size(), service.name());
         if (used != null) {
-            return new Outcome.Stored(used.hasOutcome() ? new String(used.outcome, UTF_8) : null);
+            return new ServiceOutcome.Stored(used.hasOutcome() ? new String(used.outcome, UTF_8) : null);
         }
-        Outcome outcome = handle(context, command);
+        ServiceOutcome outcome = handle(context, command);
         EncodedResult encoded = resultFormat.encode(outcome);
-        if (outcome instanceof Outcome.Result result) {
+        if (outcome instanceof ServiceOutcome.Result result) {
             result.keepEncoded(encoded);
         }
         keys().add(key.usedAt(context.timeMs(), encoded.bytes()));
         return outcome;
     }
 
-    private Outcome handle(CommandContext context, Command<?> command) {
+    private ServiceOutcome handle(CommandContext context, Command<?> command) {
         RequestType type = service.declarations().request(command.getClass());
         requireActiveVersion(type, command, context);
-        Store.Work<W, Outcome> work = state -> {
+        Store.Work<W, ServiceOutcome> work = state -> {
             Object value = statsOf(type).time(() -> handlers.ofCommand(type).handle(state, command, context));
             byte[] frozen = type.result().freeze(value);
             String warning = Inexact.warningOf(() -> type.resultTrip().check(value));
-            return new Outcome.Result(type.name(), value, frozen, schemaChecksum(), warning);
+            return new ServiceOutcome.Result(type.name(), value, frozen, schemaChecksum(), warning);
         };
         try {
             return update(context, work);

@@ -11,7 +11,7 @@ import dev.pando.service.Query;
 import dev.pando.service.Store;
 import dev.pando.service.calls.QueryCodec;
 import dev.pando.service.declarations.EncodedOutcome;
-import dev.pando.service.declarations.Outcome;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.handlers.HandlerSet;
 import dev.pando.service.keys.KeyTable;
 import dev.pando.service.keys.StoredKeys;
@@ -29,7 +29,7 @@ import java.util.function.Function;
 
 /** A service whose state and request keys are in a {@link Store}. */
 public final class StoreMachine<W, V> extends ServiceMachine<W, V>
-        implements FileStateMachine<Command<?>, Outcome>,
+        implements FileStateMachine<Command<?>, ServiceOutcome>,
                 ConcurrentQueryable<Query<?>, EncodedOutcome>,
                 Migratable,
                 AutoCloseable {

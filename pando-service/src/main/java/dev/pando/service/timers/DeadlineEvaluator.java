@@ -4,8 +4,8 @@ import dev.pando.StateMachine;
 import dev.pando.internal.service.AbandonableRun.Handler;
 import dev.pando.service.calls.ServiceDefinition;
 import dev.pando.service.effects.Effect;
+import dev.pando.service.effects.FailureSources;
 import dev.pando.service.effects.HandlerRun;
-import dev.pando.service.effects.OngoingFailures;
 import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.handlers.Deadlines;
 import dev.pando.service.handlers.Deadlines.Due;
@@ -46,7 +46,7 @@ final class DeadlineEvaluator<W, V> {
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
 
-    private final OngoingFailures failures;
+    private final FailureSources failures;
     private final DeadlineShare share;
 
     /** How long a due deadline of this batch may have to wait for the write lock; 0 if none waits. */
@@ -86,7 +86,7 @@ final class DeadlineEvaluator<W, V> {
             ServiceDefinition service,
             EffectStore<W, V> store,
             long timeoutNanos,
-            OngoingFailures failures) {
+            FailureSources failures) {
         this.failures = failures;
         this.share = new DeadlineShare(deadlines.isBackground());
         this.deadlines = deadlines;

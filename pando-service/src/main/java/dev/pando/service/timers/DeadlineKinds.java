@@ -3,7 +3,7 @@ package dev.pando.service.timers;
 import dev.pando.StateMachine;
 import dev.pando.Status.Failure;
 import dev.pando.service.calls.ServiceDefinition;
-import dev.pando.service.effects.OngoingFailures;
+import dev.pando.service.effects.FailureSources;
 import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.handlers.Deadlines;
 import dev.pando.service.store.EffectStore;
@@ -18,7 +18,7 @@ public final class DeadlineKinds<W, V> {
 
     public DeadlineKinds(
             List<Deadlines<W, V>> all, ServiceDefinition service, EffectStore<W, V> store, long timeoutNanos) {
-        OngoingFailures failures = new OngoingFailures(Failure.Kind.DEADLINE);
+        FailureSources failures = new FailureSources(Failure.Kind.DEADLINE);
         this.kinds = all.stream()
                 .map(deadlines -> new DeadlineEvaluator<>(deadlines, service, store, timeoutNanos, failures))
                 .toList();

@@ -11,9 +11,9 @@ import dev.pando.service.calls.CommandCodec;
 import dev.pando.service.calls.CommandCodec.Keyed;
 import dev.pando.service.calls.ServiceDefinition;
 import dev.pando.service.declarations.Declarations;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.OutcomeJson;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.HandlerRun;
 import dev.pando.service.effects.TransactionBatch;
@@ -166,7 +166,7 @@ final class CommandEvaluator<W> {
 
     private byte[] changesOfOwn(SharedStore shared, HandlerRun run, Request request) {
         SharedStore.Evaluated evaluated = shared.evaluateOwn(run, request.command, run.timeMs());
-        Outcome result = new Outcome.Result(request.type.name(), evaluated.result(), null);
+        ServiceOutcome result = new ServiceOutcome.Result(request.type.name(), evaluated.result(), null);
         run.setOutcome(OutcomeJson.encode(service.declarations(), result, MeteredOutput.UNLIMITED));
         return evaluated.changes();
     }
@@ -179,12 +179,12 @@ final class CommandEvaluator<W> {
             return store.evaluate(run, run.abandonable(batch.agendaOf(run), state -> {
                 Object value = stats.apply(request.type)
                         .time(() -> handlers.ofCommand(request.type).handle(state, request.command, run));
-                Outcome result = new Outcome.Result(request.type.name(), value, null);
+                ServiceOutcome result = new ServiceOutcome.Result(request.type.name(), value, null);
                 run.setOutcome(encode(run, result, request.type.result().isImmutable()));
                 request.type.resultTrip().check(value);
             }));
         } catch (RuntimeException e) {
-            Outcome declared = service.declarations().exactFailureOf(e).orElseThrow(() -> e);
+            ServiceOutcome declared = service.declarations().exactFailureOf(e).orElseThrow(() -> e);
             run.undo();
             run.setOutcome(run.call(() -> encode(run, declared, /* isKnownToDecode= */ false)));
             run.checkLimits(0);
@@ -193,10 +193,10 @@ final class CommandEvaluator<W> {
     }
 
     /** Also decodes the outcome, so that one which no caller could read fails its command before anything changes. */
-    private byte[] encode(HandlerRun run, Outcome outcome, boolean isKnownToDecode) {
+    private byte[] encode(HandlerRun run, ServiceOutcome outcome, boolean isKnownToDecode) {
         byte[] json = OutcomeJson.encode(service.declarations(), outcome, run::checkLimits);
         if (!isKnownToDecode) {
-            Outcome unused = service.type().results().decode(json);
+            ServiceOutcome unused = service.type().results().decode(json);
         }
         return json;
     }

@@ -10,8 +10,8 @@ import dev.pando.service.agenda.AgendaListing;
 import dev.pando.service.agenda.AgendaScope;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.effects.FailureSources;
 import dev.pando.service.effects.HandlerRun;
-import dev.pando.service.effects.OngoingFailures;
 import dev.pando.service.effects.TransactionBatch;
 import dev.pando.service.handlers.HandlerSet;
 import dev.pando.service.handlers.OutboxRoute;
@@ -31,7 +31,7 @@ final class LeaderAgenda<W, V> {
     private final HandlerSet<W, V> handlers;
     private final EffectStore<W, V> store;
     private final long timeoutNanos;
-    private final OngoingFailures failures = new OngoingFailures(Failure.Kind.OUTBOX);
+    private final FailureSources failures = new FailureSources(Failure.Kind.OUTBOX);
     private final DeliveryLease lease = new DeliveryLease();
     private final List<OutboxPump<W, V>> pumps;
 

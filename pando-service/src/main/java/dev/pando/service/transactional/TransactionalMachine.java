@@ -18,8 +18,8 @@ import dev.pando.service.Query;
 import dev.pando.service.calls.QueryCodec;
 import dev.pando.service.calls.ServiceDefinition;
 import dev.pando.service.declarations.EncodedOutcome;
-import dev.pando.service.declarations.Outcome;
 import dev.pando.service.declarations.RequestType;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.effects.Effect;
 import dev.pando.service.effects.EffectChain;
 import dev.pando.service.effects.HandlerRun;
@@ -56,8 +56,8 @@ import org.jspecify.annotations.Nullable;
  * every member it applies their effects, which runs no handler. Runs on the state machine thread.
  */
 public final class TransactionalMachine<W, V> extends QueryableService<V>
-        implements Evaluator<Outcome>,
-                FileStateMachine<Command<?>, Outcome>,
+        implements Evaluator<ServiceOutcome>,
+                FileStateMachine<Command<?>, ServiceOutcome>,
                 ConcurrentQueryable<Query<?>, EncodedOutcome>,
                 AutoCloseable {
     /**
@@ -226,7 +226,7 @@ public final class TransactionalMachine<W, V> extends QueryableService<V>
     // Applying
 
     @Override
-    public Outcome applyEffect(CommandContext context, ByteBuffer encoded) {
+    public ServiceOutcome applyEffect(CommandContext context, ByteBuffer encoded) {
         Effect effect = applied.follow(encoded);
         count(effect);
         if (effect.ending() != Effect.Ending.RETURNED) {
@@ -243,17 +243,17 @@ public final class TransactionalMachine<W, V> extends QueryableService<V>
             keys.add(key.usedAt(context.timeMs(), effect.outcome()));
         }
         effect.wakes().forEach(wake -> wake.repeatOn(context));
-        return new Outcome.Evaluated(effect.outcome());
+        return new ServiceOutcome.Evaluated(effect.outcome());
     }
 
     @Override
-    public Outcome resultOf(ByteBuffer encoded) {
+    public ServiceOutcome resultOf(ByteBuffer encoded) {
         Effect effect = EffectChain.decode(encoded);
         count(effect);
         if (effect.ending() != Effect.Ending.RETURNED) {
             throw effect.toRejection();
         }
-        return new Outcome.Evaluated(effect.outcome());
+        return new ServiceOutcome.Evaluated(effect.outcome());
     }
 
     @Override
@@ -290,8 +290,8 @@ public final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
-    public byte[] encodeResult(Outcome result) {
-        return ((Outcome.Evaluated) result).json();
+    public byte[] encodeResult(ServiceOutcome result) {
+        return ((ServiceOutcome.Evaluated) result).json();
     }
 
     private void applyChanges(Effect effect) {
@@ -303,7 +303,7 @@ public final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
-    public Outcome apply(CommandContext context, Command<?> command) {
+    public ServiceOutcome apply(CommandContext context, Command<?> command) {
         throw new UnsupportedOperationException("The commands of transactional " + service + " need a leader that"
                 + " evaluates them. Run the service on a member, such as one of a TestCluster.");
     }

@@ -4,7 +4,7 @@ import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.internal.service.Evaluator;
 import dev.pando.service.Command;
-import dev.pando.service.declarations.Outcome;
+import dev.pando.service.declarations.ServiceOutcome;
 import dev.pando.service.handlers.HandlerSet;
 import dev.pando.service.handlers.Placement;
 import dev.pando.service.store.EffectStore;
@@ -20,9 +20,9 @@ public record TransactionalPlacement<W, V>(StoreProvider<W, V> provider, Duratio
 
     @Override
     public RaftOptions register(RaftOptions options, HandlerSet<W, V> handlers) {
-        MachineType<Command<?>, Outcome> declared = handlers.service().type();
+        MachineType<Command<?>, ServiceOutcome> declared = handlers.service().type();
         int version = Math.max(declared.version(), provider.lastMigration());
-        MachineType<Command<?>, Outcome> type =
+        MachineType<Command<?>, ServiceOutcome> type =
                 new MachineType<>(declared.name(), declared.commands(), declared.results(), Evaluator.KIND, version);
         return options.machineInDirectory(type, context -> {
             EffectStore<W, V> store = provider.open(context);

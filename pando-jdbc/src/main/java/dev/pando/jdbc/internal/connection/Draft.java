@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Draft implements Drafter {
     private static final Logger log = LoggerFactory.getLogger(Draft.class);
 
-    private final Database database;
+    private final MemberDatabase database;
     private final CallLimits limits;
     private final Recording.State start;
     private final DraftAttempt attempt;
@@ -64,14 +64,14 @@ final class Draft implements Drafter {
         void awaitDecision(Chain chain) throws SQLException;
     }
 
-    private record Seen(Step<?> step, long dateMs, Predicate<Outcome<?>> isSame) {}
+    private record Seen(Step<?> step, long dateMs, Predicate<StepResult<?>> isSame) {}
 
     private interface Work<T> {
         T run(Recording current, long dateMs) throws SQLException;
     }
 
     Draft(
-            Database database,
+            MemberDatabase database,
             CallLimits limits,
             Recording.State start,
             SnapshotReads earlierReads,
@@ -112,19 +112,19 @@ final class Draft implements Drafter {
      *
      * @throws SQLException if the transaction cannot continue. The step's own error is in the outcome
      */
-    <T> Outcome<T> run(Step<T> step) throws SQLException {
+    <T> StepResult<T> run(Step<T> step) throws SQLException {
         return onWriter((current, dateMs) -> runAndKeep(current, step, dateMs));
     }
 
     /** Like {@link #run}, but returns an empty value if no commit is pending, or the step has waited for them. */
-    <T> Optional<Outcome<T>> runIfPending(Step<T> step) throws SQLException {
+    <T> Optional<StepResult<T>> runIfPending(Step<T> step) throws SQLException {
         while (true) {
             DriverStore current = database.store(limits);
             Chain chain = database.transactions.chainOn(current);
             if (chain.isEmpty()) {
                 return Optional.empty();
             }
-            Optional<Outcome<T>> outcome =
+            Optional<StepResult<T>> outcome =
                     tryOn(current, chain, (restored, dateMs) -> runAndKeep(restored, step, dateMs));
             if (outcome.isPresent()) {
                 return outcome;
@@ -132,9 +132,9 @@ final class Draft implements Drafter {
         }
     }
 
-    private <T> Outcome<T> runAndKeep(Recording current, Step<T> step, long dateMs) {
+    private <T> StepResult<T> runAndKeep(Recording current, Step<T> step, long dateMs) {
         long startNanos = database.environment.nowNanos();
-        Outcome<T> outcome = runOn(current, step, dateMs);
+        StepResult<T> outcome = runOn(current, step, dateMs);
         if (!outcome.isRepeatable()) {
             attempt.yieldToCommits(); // a result that is too large for the heap can still stream from a snapshot
         }
@@ -151,7 +151,7 @@ final class Draft implements Drafter {
     }
 
     /** Like {@link #run}, for a step that need not give the same result on a later state. */
-    <T> Outcome<T> peek(Step<T> step) throws SQLException {
+    <T> StepResult<T> peek(Step<T> step) throws SQLException {
         return onWriter((current, dateMs) -> runOn(current, step, dateMs));
     }
 
@@ -218,9 +218,9 @@ final class Draft implements Drafter {
         }
     }
 
-    private <T> Outcome<T> runOn(Recording current, Step<T> step, long dateMs) {
+    private <T> StepResult<T> runOn(Recording current, Step<T> step, long dateMs) {
         attempt.startStatement(dateMs);
-        return Outcome.of(step, current.pool(), current.backend());
+        return StepResult.of(step, current.pool(), current.backend());
     }
 
     private Recording restore(DriverStore current, RecordedDatabase writer, Chain beneath) throws SQLException {
@@ -251,7 +251,7 @@ final class Draft implements Drafter {
         boolean isSame = earlierReads.holdAt(beneath.tip(), step -> runOn(fresh, step, nowMs));
         List<Seen> seen = steps.entries();
         for (int i = 0; i < seen.size() && isSame; i++) {
-            Outcome<?> again = runOn(fresh, seen.get(i).step, seen.get(i).dateMs);
+            StepResult<?> again = runOn(fresh, seen.get(i).step, seen.get(i).dateMs);
             isSame = again.isRepeatable() && seen.get(i).isSame.test(again);
         }
         return isSame;

@@ -19,7 +19,7 @@ final class DraftAttempt implements Attempt {
     /** How long a statement may keep the member from applying earlier commits, whose callers wait. */
     private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final Database database;
+    private final MemberDatabase database;
     private final DriverEnvironment environment;
     private final Duration timeout;
 
@@ -47,7 +47,7 @@ final class DraftAttempt implements Attempt {
     /** The error for the limit that the transaction has exceeded; null if there is none. */
     private @Nullable SQLException exceeded;
 
-    DraftAttempt(Database database, Duration timeout, Supplier<@Nullable SQLException> stopError) {
+    DraftAttempt(MemberDatabase database, Duration timeout, Supplier<@Nullable SQLException> stopError) {
         this.database = database;
         this.environment = database.environment;
         this.timeout = timeout;

@@ -31,7 +31,7 @@ final class DriverBackend implements Backend {
     /** For how many leases one query renews the lock. An endless one then loses it, like a stalled transaction. */
     private static final int MAX_QUERY_LEASES = 3;
 
-    private final Database database;
+    private final MemberDatabase database;
     private final ConnectionOptions options;
     private final CallLimits limits;
     private final ConnectionPragmas pragmas;
@@ -56,10 +56,10 @@ final class DriverBackend implements Backend {
     /** The number of writes that the running call has committed, as a batch or a script can. */
     private int commitsInCall;
 
-    /** Null unless {@link Database#KEEP_LOCK} is set. */
+    /** Null unless {@link MemberDatabase#KEEP_LOCK} is set. */
     private @Nullable MigrationLock migration;
 
-    DriverBackend(Database database, ConnectionOptions options, Runnable onClose) {
+    DriverBackend(MemberDatabase database, ConnectionOptions options, Runnable onClose) {
         this.database = database;
         this.options = options;
         this.limits = new CallLimits(database.environment, options.busyTimeout());
@@ -402,7 +402,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public void setClientInfo(String name, @Nullable String value) {
-        if (name.equals(Database.KEEP_LOCK)) {
+        if (name.equals(MemberDatabase.KEEP_LOCK)) {
             releaseMigrationLock();
             migration = Boolean.parseBoolean(value) ? new MigrationLock() : null;
         }

@@ -8,7 +8,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OverloadedException;
 import dev.pando.Readiness;
 import dev.pando.jdbc.internal.transaction.Failure;
-import dev.pando.jdbc.internal.transaction.Transaction;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction;
 import java.sql.BatchUpdateException;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
@@ -102,9 +102,9 @@ final class Errors {
     }
 
     /** Returns the error for a wait that has ended a transaction. If that is in doubt, its connection is closed. */
-    static SQLException ofWait(Transaction transaction, Failure failure, CallLimits limits, LocalView view) {
+    static SQLException ofWait(TrackedTransaction transaction, Failure failure, CallLimits limits, LocalView view) {
         SQLException error = of(failure, transaction.cause(), limits, view);
-        if (transaction.state() != Transaction.State.IN_DOUBT) {
+        if (transaction.state() != TrackedTransaction.State.IN_DOUBT) {
             return error;
         }
         SQLException unknown = new SQLNonTransientConnectionException(

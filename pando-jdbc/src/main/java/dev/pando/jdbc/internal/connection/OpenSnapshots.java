@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenSnapshots {
     private static final int MAX_OPEN = 32;
 
-    private final Database database;
+    private final MemberDatabase database;
     private final CallLimits limits;
     private final BooleanSupplier shouldStop;
 
@@ -25,7 +25,7 @@ final class OpenSnapshots {
     private Recording.@Nullable State newestState;
 
     /** @param shouldStop called often while a statement runs */
-    OpenSnapshots(Database database, CallLimits limits, BooleanSupplier shouldStop) {
+    OpenSnapshots(MemberDatabase database, CallLimits limits, BooleanSupplier shouldStop) {
         this.database = database;
         this.limits = limits;
         this.shouldStop = shouldStop;

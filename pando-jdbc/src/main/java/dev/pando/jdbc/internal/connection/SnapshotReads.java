@@ -46,7 +46,7 @@ final class SnapshotReads {
      *
      * @param onState runs a read on that state
      */
-    boolean holdAt(Head head, Function<Step<?>, Outcome<?>> onState) {
+    boolean holdAt(Head head, Function<Step<?>, StepResult<?>> onState) {
         if (seen == null || seen.equals(head)) {
             return true;
         }
@@ -54,7 +54,7 @@ final class SnapshotReads {
             return false;
         }
         for (Step<?> read : reads.entries()) {
-            Outcome<?> then = Outcome.of(read, snapshot.pool(), snapshot);
+            StepResult<?> then = StepResult.of(read, snapshot.pool(), snapshot);
             if (!then.isRepeatable()
                     || !then.digest().equals(onState.apply(read).digest())) {
                 return false;

@@ -6,10 +6,10 @@ import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.store.Snapshot;
 import dev.pando.jdbc.internal.transaction.MigrationLock;
 import dev.pando.jdbc.internal.transaction.Proposal;
-import dev.pando.jdbc.internal.transaction.Transaction;
-import dev.pando.jdbc.internal.transaction.Transaction.Access;
-import dev.pando.jdbc.internal.transaction.Transaction.Freshness;
-import dev.pando.jdbc.internal.transaction.Transaction.Need;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Access;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Freshness;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Need;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.transactional.Recording;
@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the SQL of one {@link Transaction}. Until its first write, it reads a snapshot, unless it must see pending
- * commits. From then on, it works on a {@link Draft}, which its commit sends to the leader. One thread uses it at a
- * time.
+ * Runs the SQL of one {@link TrackedTransaction}. Until its first write, it reads a snapshot, unless it must see
+ * pending commits. From then on, it works on a {@link Draft}, which its commit sends to the leader. One thread uses it
+ * at a time.
  */
 final class SqlTransaction implements Draft.Owner {
     /** A commit is tried this often however short {@code busy_timeout} is, because a rejection is no wait. */
@@ -35,7 +35,7 @@ final class SqlTransaction implements Draft.Owner {
     private final @Nullable MigrationLock migration;
     private final SnapshotReads reads = new SnapshotReads();
 
-    private Transaction life;
+    private TrackedTransaction life;
     /** Null until a step needs it. */
     private @Nullable Draft draft;
     /** The error that has rolled the transaction back; null if there is none. */
@@ -44,7 +44,7 @@ final class SqlTransaction implements Draft.Owner {
     private int successfulWrites;
 
     /** What the transactions of one connection share. */
-    record Context(Database database, ConnectionOptions options, CallLimits limits, OpenSnapshots snapshots) {}
+    record Context(MemberDatabase database, ConnectionOptions options, CallLimits limits, OpenSnapshots snapshots) {}
 
     /** @param migration null unless the connection keeps the lock between its transactions */
     SqlTransaction(Context context, Recording.State start, @Nullable MigrationLock migration) {
@@ -53,7 +53,7 @@ final class SqlTransaction implements Draft.Owner {
         this.limits = context.limits;
         this.start = start;
         this.migration = migration;
-        this.life = new Transaction(migration);
+        this.life = new TrackedTransaction(migration);
     }
 
     /** Returns whether a statement has taken the lock, has read or has failed the transaction. */
@@ -88,7 +88,7 @@ final class SqlTransaction implements Draft.Owner {
 
     @Override
     public void awaitDecision(Chain chain) throws SQLException {
-        if (life.state() != Transaction.State.RUNNING) {
+        if (life.state() != TrackedTransaction.State.RUNNING) {
             runner.lock(life, Need.LOCK, limits);
         }
         runner.awaitDecision(life, chain, limits);
@@ -130,7 +130,7 @@ final class SqlTransaction implements Draft.Owner {
             if (isStarted()) {
                 fail(e);
             } else {
-                life = new Transaction(migration);
+                life = new TrackedTransaction(migration);
             }
             throw e;
         }
@@ -150,16 +150,16 @@ final class SqlTransaction implements Draft.Owner {
         }
         Snapshot own = reads.snapshot();
         return own != null
-                ? Outcome.of(step, own.pool(), own).value()
+                ? StepResult.of(step, own.pool(), own).value()
                 : runOnApplied(step).outcome.value();
     }
 
-    private record Applied<T>(Outcome<T> outcome, Head head) {}
+    private record Applied<T>(StepResult<T> outcome, Head head) {}
 
     private <T> Applied<T> runOnApplied(Step<T> step) throws SQLException {
         Snapshot snapshot = context.snapshots.take(start);
         try {
-            return new Applied<>(Outcome.of(step, snapshot.pool(), snapshot), snapshot.head);
+            return new Applied<>(StepResult.of(step, snapshot.pool(), snapshot), snapshot.head);
         } finally {
             snapshot.removeUser();
         }
@@ -167,7 +167,7 @@ final class SqlTransaction implements Draft.Owner {
 
     /** @param locks whether the transaction takes the write lock, if this is its first statement */
     <T> T read(Step<T> step, boolean locks) throws SQLException {
-        Optional<Outcome<T>> drafted = readDraftIfNeeded(step, locks);
+        Optional<StepResult<T>> drafted = readDraftIfNeeded(step, locks);
         if (drafted.isPresent()) {
             return drafted.get().get();
         }
@@ -178,7 +178,7 @@ final class SqlTransaction implements Draft.Owner {
 
     /** Starts a {@code SELECT}. A draft may be dropped at any time, so there the whole result is read at once. */
     Backend.Opened open(String sql, List<@Nullable Object> values, long maxRows, boolean locks) throws SQLException {
-        Optional<Outcome<Backend.Result>> drafted = readDraftIfNeeded(Step.reading(sql, values, maxRows), locks);
+        Optional<StepResult<Backend.Result>> drafted = readDraftIfNeeded(Step.reading(sql, values, maxRows), locks);
         if (drafted.isPresent()) {
             return new Backend.Opened(null, drafted.get().get().rows());
         }
@@ -200,14 +200,14 @@ final class SqlTransaction implements Draft.Owner {
     }
 
     /** Returns an empty value if the step is to run on the transaction's snapshot. */
-    private <T> Optional<Outcome<T>> readDraftIfNeeded(Step<T> step, boolean locks) throws SQLException {
+    private <T> Optional<StepResult<T>> readDraftIfNeeded(Step<T> step, boolean locks) throws SQLException {
         requireUsable();
         if (!needsLock(locks)) {
             return Optional.empty();
         }
         while (true) {
             lock();
-            Optional<Outcome<T>> outcome = failOnError(() -> readUnderLock(step));
+            Optional<StepResult<T>> outcome = failOnError(() -> readUnderLock(step));
             if (outcome.isEmpty()) {
                 return outcome;
             }
@@ -226,7 +226,7 @@ final class SqlTransaction implements Draft.Owner {
         return life.isMigration() || (locks && !runner.isLockedByOwnThread());
     }
 
-    private <T> Optional<Outcome<T>> readUnderLock(Step<T> step) throws SQLException {
+    private <T> Optional<StepResult<T>> readUnderLock(Step<T> step) throws SQLException {
         if (life.access() == Access.WRITTEN) {
             return Optional.of(draft().run(step));
         }
@@ -237,7 +237,7 @@ final class SqlTransaction implements Draft.Owner {
         if (reads.snapshot() != null) {
             return Optional.empty();
         }
-        Optional<Outcome<T>> onPending = draft().runIfPending(step);
+        Optional<StepResult<T>> onPending = draft().runIfPending(step);
         if (onPending.isPresent()) {
             return onPending;
         }
@@ -271,7 +271,7 @@ final class SqlTransaction implements Draft.Owner {
      * Decides whether the application may see the outcome of the draft's latest step, which may rest on pending
      * commits. Returns false if those are lost, and the step must run again.
      */
-    private <T> boolean settle(Step<T> step, Outcome<T> outcome) throws SQLException {
+    private <T> boolean settle(Step<T> step, StepResult<T> outcome) throws SQLException {
         Chain beneath = draft().beneath();
         boolean hasWritten = life.access() == Access.WRITTEN;
         if (beneath.isDurable() || (hasWritten && outcome.error() == null)) {
@@ -303,7 +303,7 @@ final class SqlTransaction implements Draft.Owner {
                 reads.forget();
             }
             life.note(Access.WRITTEN);
-            Outcome<T> outcome = failOnError(() -> draft().run(step));
+            StepResult<T> outcome = failOnError(() -> draft().run(step));
             boolean mayShow = failOnError(() -> settle(step, outcome));
             if (mayShow) {
                 T result = outcome.get();
@@ -368,7 +368,7 @@ final class SqlTransaction implements Draft.Owner {
         if (life.access() != Access.WRITTEN || failure != null || !start.hasForeignKeys()) {
             return;
         }
-        Outcome<Boolean> outcome;
+        StepResult<Boolean> outcome;
         try {
             outcome = failOnError(this::findViolation);
         } catch (SQLException e) {
@@ -377,10 +377,10 @@ final class SqlTransaction implements Draft.Owner {
         outcome.get();
     }
 
-    private Outcome<Boolean> findViolation() throws SQLException {
+    private StepResult<Boolean> findViolation() throws SQLException {
         while (true) {
             lock();
-            Outcome<Boolean> outcome = draft().peek((pool, backend) -> {
+            StepResult<Boolean> outcome = draft().peek((pool, backend) -> {
                 backend.checkDeferred();
                 return true;
             });
@@ -398,7 +398,7 @@ final class SqlTransaction implements Draft.Owner {
         if (failure != null) {
             throw failure;
         }
-        if (life.state() == Transaction.State.ENDED) { // a write in auto-commit mode has committed by itself
+        if (life.state() == TrackedTransaction.State.ENDED) { // a write in auto-commit mode has committed by itself
             return;
         }
         if (life.access() == Access.WRITTEN) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of a transaction, which can run on a snapshot or a draft, and again on a later state. */
 interface Step<T> {
-    /** Returns what the application learns: a value that {@link Outcome} can digest. */
+    /** Returns what the application learns: a value that {@link StepResult} can digest. */
     T run(StatementPool pool, Backend backend) throws SQLException;
 
     /** Estimates what keeping this step costs. */

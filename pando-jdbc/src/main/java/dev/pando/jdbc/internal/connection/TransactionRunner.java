@@ -14,7 +14,7 @@ import dev.pando.jdbc.internal.transaction.Commands.Sent;
 import dev.pando.jdbc.internal.transaction.Failure;
 import dev.pando.jdbc.internal.transaction.MigrationLock;
 import dev.pando.jdbc.internal.transaction.Proposal;
-import dev.pando.jdbc.internal.transaction.Transaction;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction;
 import dev.pando.jdbc.internal.transaction.TransactionCore;
 import dev.pando.service.ServiceClient;
 import java.sql.SQLException;
@@ -63,25 +63,25 @@ final class TransactionRunner {
 
     // Calls that block. Each throws if the transaction has failed.
 
-    void lock(Transaction transaction, Transaction.Need need, CallLimits limits) throws SQLException {
+    void lock(TrackedTransaction transaction, TrackedTransaction.Need need, CallLimits limits) throws SQLException {
         runAndWait(transaction, limits, () -> core.lock(transaction, need, limits.caller()));
     }
 
-    void awaitDecision(Transaction transaction, Chain chain, CallLimits limits) throws SQLException {
+    void awaitDecision(TrackedTransaction transaction, Chain chain, CallLimits limits) throws SQLException {
         runAndWait(transaction, limits, () -> core.awaitDecision(transaction, chain, limits.caller()));
     }
 
     /** Returns whether the commit is accepted. If it is not, it has changed nothing, and may be drafted again. */
-    boolean commit(Transaction transaction, Proposal proposal, CallLimits limits) throws SQLException {
+    boolean commit(TrackedTransaction transaction, Proposal proposal, CallLimits limits) throws SQLException {
         runAndWait(transaction, limits, () -> core.commit(transaction, proposal, limits.caller()));
-        return transaction.state() == Transaction.State.ENDED;
+        return transaction.state() == TrackedTransaction.State.ENDED;
     }
 
-    void finish(Transaction transaction, CallLimits limits) throws SQLException {
+    void finish(TrackedTransaction transaction, CallLimits limits) throws SQLException {
         runAndWait(transaction, limits, () -> core.finish(transaction, limits.caller()));
     }
 
-    private void runAndWait(Transaction transaction, CallLimits limits, Runnable event) throws SQLException {
+    private void runAndWait(TrackedTransaction transaction, CallLimits limits, Runnable event) throws SQLException {
         run(event);
         if (transaction.isWaiting()) {
             limits.await(stop -> transaction.isWaiting() ? call(() -> core.check(transaction, stop)) : 0);
@@ -94,13 +94,13 @@ final class TransactionRunner {
 
     // Calls that never block
 
-    void touch(Transaction transaction) {
-        if (transaction.state() == Transaction.State.RUNNING) {
+    void touch(TrackedTransaction transaction) {
+        if (transaction.state() == TrackedTransaction.State.RUNNING) {
             run(() -> core.touch(transaction));
         }
     }
 
-    void abort(Transaction transaction) {
+    void abort(TrackedTransaction transaction) {
         if (transaction.hasAskedForTurn() && !transaction.isOver()) {
             run(() -> core.abort(transaction));
         }
@@ -116,7 +116,7 @@ final class TransactionRunner {
         }
     }
 
-    boolean isWithinLease(Transaction transaction) {
+    boolean isWithinLease(TrackedTransaction transaction) {
         return call(() -> core.isWithinLease(transaction));
     }
 
@@ -173,7 +173,7 @@ final class TransactionRunner {
         return result;
     }
 
-    private void wake(Transaction transaction) {
+    private void wake(TrackedTransaction transaction) {
         Thread thread = (Thread) transaction.thread();
         if (!thread.equals(Thread.currentThread())) {
             environment.unpark(thread);

@@ -5,7 +5,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.service.ShutdownInterrupt;
-import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
@@ -73,7 +73,7 @@ public final class EmbeddedMember {
     /** @param defaults values for the member's options that the URL does not have, by their names in a URL */
     private record Launch(Starter starter, DriverUrl url, RaftOptions options, Map<String, String> defaults) {}
 
-    private record Running(Launch launch, Member member, Database database, Thread shutdownHook) {}
+    private record Running(Launch launch, Member member, MemberDatabase database, Thread shutdownHook) {}
 
     private EmbeddedMember() {}
 
@@ -114,7 +114,7 @@ public final class EmbeddedMember {
     }
 
     /** Starts the member unless it is running, and returns its database. */
-    private Database open(DriverUrl url) throws InterruptedException {
+    private MemberDatabase open(DriverUrl url) throws InterruptedException {
         Running current;
         mutex.lockInterruptibly();
         try {
@@ -142,7 +142,7 @@ public final class EmbeddedMember {
     }
 
     /** Like {@link #open}, but never creates a member. */
-    public Database openExisting(DriverUrl url) throws InterruptedException {
+    public MemberDatabase openExisting(DriverUrl url) throws InterruptedException {
         if (!MemberOptions.holdsMember(url.directory())) {
             throw new IllegalArgumentException("The directory " + url.directory() + " has no member's data.");
         }
@@ -214,7 +214,7 @@ public final class EmbeddedMember {
         try {
             member.awaitReady(raft.joinTimeout());
             EarlierRuns.unlock(member, stores);
-            Database database = new Database(member, stores, url.database(), raft.maxEntryBytes(), lease);
+            MemberDatabase database = new MemberDatabase(member, stores, url.database(), raft.maxEntryBytes(), lease);
             database.requireClusterDates();
             Thread hook = new Thread(() -> stopAfterPool(database), "pando-jdbc-shutdown");
             if (launch.starter != Starter.FRAMEWORK) {
@@ -253,7 +253,7 @@ public final class EmbeddedMember {
      * Stops the member once the application has closed its connections. A connection that is still open at the timeout
      * counts as forgotten, unless the application has connected during the shutdown, and so may still be at work.
      */
-    private void stopAfterPool(Database database) {
+    private void stopAfterPool(MemberDatabase database) {
         long endNanos = System.nanoTime() + POOL_TIMEOUT.toNanos();
         long connectsAtExit = connects.get();
         try {

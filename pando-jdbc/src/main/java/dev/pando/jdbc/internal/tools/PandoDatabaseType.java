@@ -1,7 +1,7 @@
 package dev.pando.jdbc.internal.tools;
 
 import dev.pando.jdbc.PandoDriver;
-import dev.pando.jdbc.internal.connection.Database;
+import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -77,7 +77,7 @@ public final class PandoDatabaseType extends SQLiteDatabaseType {
         private void keepLock(boolean isOn) {
             try {
                 if (!rawMainJdbcConnection.isClosed()) {
-                    rawMainJdbcConnection.setClientInfo(Database.KEEP_LOCK, Boolean.toString(isOn));
+                    rawMainJdbcConnection.setClientInfo(MemberDatabase.KEEP_LOCK, Boolean.toString(isOn));
                 }
             } catch (SQLException e) {
                 throw new FlywayException("Could not change the connection's write lock.", e);

@@ -26,7 +26,7 @@ public final class MigrationLock {
     /** The latest accepted state that this member has made or found; null while the lock is wanted. */
     private @Nullable Head head;
     /** The connection's latest transaction that has had the lock; null while the lock is wanted. */
-    private @Nullable Transaction latest;
+    private @Nullable TrackedTransaction latest;
 
     public MigrationLock() {}
 
@@ -35,7 +35,7 @@ public final class MigrationLock {
     }
 
     /** Called whenever one of the connection's transactions has received the lock. */
-    void usedBy(Transaction transaction, Head applied) {
+    void usedBy(TrackedTransaction transaction, Head applied) {
         latest = transaction;
         if (state == State.WANTED) {
             state = State.HELD;
@@ -44,8 +44,8 @@ public final class MigrationLock {
     }
 
     /** Returns whether a transaction may take its turn. While one of the tool's is open, only its thread writes. */
-    boolean admits(Transaction other) {
-        Transaction own = Objects.requireNonNull(latest);
+    boolean admits(TrackedTransaction other) {
+        TrackedTransaction own = Objects.requireNonNull(latest);
         if (equals(other.migration) || other.thread().equals(own.thread())) {
             return true;
         }

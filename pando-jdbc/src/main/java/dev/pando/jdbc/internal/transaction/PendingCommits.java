@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The commits of this member that the leader has not decided yet, and the transactions that wait for each. */
 final class PendingCommits {
     /** In the order of their drafts. */
-    private final Map<PendingCommit, List<Transaction>> undecided = new LinkedHashMap<>();
+    private final Map<PendingCommit, List<TrackedTransaction>> undecided = new LinkedHashMap<>();
     /** The state after the last change that this member has proposed; null before the first. */
     private @Nullable Head last;
 
@@ -24,13 +24,13 @@ final class PendingCommits {
         }
     }
 
-    void addWaiter(PendingCommit pending, Transaction waiter) {
+    void addWaiter(PendingCommit pending, TrackedTransaction waiter) {
         Objects.requireNonNull(undecided.get(pending)).add(waiter);
         waiter.awaited = pending;
     }
 
-    void removeWaiter(Transaction waiter) {
-        List<Transaction> waiters = undecided.get(waiter.awaited);
+    void removeWaiter(TrackedTransaction waiter) {
+        List<TrackedTransaction> waiters = undecided.get(waiter.awaited);
         if (waiters != null) {
             waiters.remove(waiter);
         }
@@ -38,8 +38,8 @@ final class PendingCommits {
     }
 
     /** Removes a commit, and returns the transactions that wait for it. Its own is the first, if it still waits. */
-    List<Transaction> decided(PendingCommit pending) {
-        List<Transaction> waiters = Objects.requireNonNull(undecided.remove(pending));
+    List<TrackedTransaction> decided(PendingCommit pending) {
+        List<TrackedTransaction> waiters = Objects.requireNonNull(undecided.remove(pending));
         waiters.forEach(waiter -> waiter.awaited = null);
         return waiters;
     }

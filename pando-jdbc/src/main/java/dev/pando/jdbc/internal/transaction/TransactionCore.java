@@ -12,10 +12,10 @@ import dev.pando.jdbc.internal.transaction.Caller.Stop;
 import dev.pando.jdbc.internal.transaction.Commands.Sent;
 import dev.pando.jdbc.internal.transaction.Deadlines.Wait;
 import dev.pando.jdbc.internal.transaction.MemberView.Health;
-import dev.pando.jdbc.internal.transaction.Transaction.Access;
-import dev.pando.jdbc.internal.transaction.Transaction.Freshness;
-import dev.pando.jdbc.internal.transaction.Transaction.Need;
-import dev.pando.jdbc.internal.transaction.Transaction.State;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Access;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Freshness;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Need;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the transactions of one member through their {@linkplain Transaction.State states}. Its user sets the time with
- * {@link #advanceClock}, passes an event, and then processes the {@link #ready} work. Not thread-safe.
+ * Moves the transactions of one member through their {@linkplain TrackedTransaction.State states}. Its user sets the
+ * time with {@link #advanceClock}, passes an event, and then processes the {@link #ready} work. Not thread-safe.
  */
 public final class TransactionCore {
     /** How long the member keeps the lock without a transaction. If it dies later, no other member has to wait. */
@@ -38,7 +38,7 @@ public final class TransactionCore {
     private final PendingCommits pending = new PendingCommits();
     private final MemberLock lock;
     private final Turns turns;
-    private final List<Transaction> woken = new ArrayList<>();
+    private final List<TrackedTransaction> woken = new ArrayList<>();
     private final List<PendingCommit> abandoned = new ArrayList<>();
 
     /** The migration that has, or has lost, the lock; null if there is none. */
@@ -54,7 +54,8 @@ public final class TransactionCore {
      * @param abandoned the commits whose callers have given up
      * @param dueNanos when {@link #ready} must be called again at the latest
      */
-    public record Ready(List<Sent> commands, List<Transaction> woken, List<PendingCommit> abandoned, long dueNanos) {}
+    public record Ready(
+            List<Sent> commands, List<TrackedTransaction> woken, List<PendingCommit> abandoned, long dueNanos) {}
 
     /** @param owner names this run of the member in the replicated lock */
     public TransactionCore(String owner, long leaseNanos, MemberView view) {
@@ -75,7 +76,7 @@ public final class TransactionCore {
     }
 
     /** Returns whether, by the member's clock, no other transaction can have the lock now. */
-    public boolean isWithinLease(Transaction transaction) {
+    public boolean isWithinLease(TrackedTransaction transaction) {
         return transaction.equals(turns.current()) && lock.isWithinLease(nowNanos);
     }
 
@@ -87,7 +88,7 @@ public final class TransactionCore {
     // Events of a transaction
 
     /** Starts a statement that needs the lock. The transaction runs or waits afterwards, unless it has failed. */
-    public void lock(Transaction transaction, Need need, Caller caller) {
+    public void lock(TrackedTransaction transaction, Need need, Caller caller) {
         if (transaction.isOver()) {
             return;
         }
@@ -108,13 +109,13 @@ public final class TransactionCore {
         }
     }
 
-    private void startLockTimeout(Transaction transaction, Caller caller) {
+    private void startLockTimeout(TrackedTransaction transaction, Caller caller) {
         Deadlines deadlines = Deadlines.of(caller, nowNanos);
         transaction.waitUntil(transaction.isMigration() ? deadlines.withoutBusyTimeout() : deadlines);
     }
 
     /** Notes that the application uses a transaction, which keeps its turn and renews the lease. */
-    public void touch(Transaction transaction) {
+    public void touch(TrackedTransaction transaction) {
         if (transaction.state() != State.RUNNING) {
             return;
         }
@@ -126,7 +127,7 @@ public final class TransactionCore {
     }
 
     /** Makes a transaction wait for the decision on pending commits. One that has lost its turn must lock again. */
-    public void awaitDecision(Transaction transaction, Chain chain, Caller caller) {
+    public void awaitDecision(TrackedTransaction transaction, Chain chain, Caller caller) {
         if (transaction.state() != State.RUNNING || chain.decision() != Decision.UNDECIDED) {
             return;
         }
@@ -140,7 +141,7 @@ public final class TransactionCore {
      * travel together, so that the lock can move on after a single round trip. A transaction that has lost its turn
      * stays idle, as after a rejection.
      */
-    public void commit(Transaction transaction, Proposal proposal, Caller caller) {
+    public void commit(TrackedTransaction transaction, Proposal proposal, Caller caller) {
         checkMigration();
         if (transaction.state() != State.RUNNING) {
             return;
@@ -164,7 +165,7 @@ public final class TransactionCore {
      * Ends a transaction that commits no changes. The application may act on what it has read, so the end waits for the
      * pending commits that it has seen.
      */
-    public void finish(Transaction transaction, Caller caller) {
+    public void finish(TrackedTransaction transaction, Caller caller) {
         if (transaction.isOver()) {
             return;
         }
@@ -182,7 +183,7 @@ public final class TransactionCore {
     }
 
     /** Ends a transaction at once, because its caller has received an error or has gone. */
-    public void abort(Transaction transaction) {
+    public void abort(TrackedTransaction transaction) {
         if (!transaction.isOver()) {
             leave(transaction);
             transaction.moveTo(State.FAILED);
@@ -190,7 +191,7 @@ public final class TransactionCore {
     }
 
     /** Ends a transaction's wait if it has lasted too long. Otherwise returns for how long the caller may sleep. */
-    public long check(Transaction transaction, Stop stop) {
+    public long check(TrackedTransaction transaction, Stop stop) {
         if (!transaction.isWaiting()) {
             return 0;
         }
@@ -212,7 +213,7 @@ public final class TransactionCore {
         return 0;
     }
 
-    private Wait waitOf(Transaction waiting) {
+    private Wait waitOf(TrackedTransaction waiting) {
         return switch (waiting.state()) {
             case COMMITTING -> Objects.requireNonNull(waiting.awaited).hasChanges() ? Wait.OUTCOME : Wait.CONFIRMATION;
             case CONFIRMING -> Wait.CONFIRMATION;
@@ -261,7 +262,7 @@ public final class TransactionCore {
         boolean isAwaited = lock.isCurrent(sent);
         lock.failed(sent);
         PendingCommit commit = sent.commit();
-        Transaction holder = turns.current();
+        TrackedTransaction holder = turns.current();
         if (commit != null) {
             decide(commit, decision, cause);
         } else if (isAwaited && holder != null && holder.state() == State.LOCKING) {
@@ -274,7 +275,7 @@ public final class TransactionCore {
         if (migration != null && decision == Decision.ACCEPTED && commit.hasChanges()) {
             migration.ownCommitAccepted(commit.commit().head());
         }
-        for (Transaction waiter : pending.decided(commit)) {
+        for (TrackedTransaction waiter : pending.decided(commit)) {
             switch (waiter.state()) {
                 case BLOCKED -> run(waiter);
                 case CONFIRMING -> confirm(waiter, decision);
@@ -283,7 +284,7 @@ public final class TransactionCore {
         }
     }
 
-    private void decideOwn(Transaction committing, PendingCommit commit, @Nullable Throwable cause) {
+    private void decideOwn(TrackedTransaction committing, PendingCommit commit, @Nullable Throwable cause) {
         if (cause == null) {
             wake(committing, commit.decision() == Decision.ACCEPTED ? State.ENDED : State.IDLE);
             return;
@@ -293,7 +294,7 @@ public final class TransactionCore {
         wake(committing, isInDoubt ? State.IN_DOUBT : State.FAILED);
     }
 
-    private void confirm(Transaction ending, Decision ofSeen) {
+    private void confirm(TrackedTransaction ending, Decision ofSeen) {
         if (ofSeen == Decision.ACCEPTED) {
             wake(ending, State.ENDED);
         } else {
@@ -310,7 +311,7 @@ public final class TransactionCore {
             handleStall();
         }
         turns.giveToNext(waiter -> migration == null || migration.admits(waiter));
-        Transaction holder = turns.current();
+        TrackedTransaction holder = turns.current();
         if (holder != null && holder.state() == State.LOCKING) {
             acquireFor(holder);
         }
@@ -324,7 +325,7 @@ public final class TransactionCore {
     }
 
     private long turnDueNanos() {
-        Transaction holder = turns.current();
+        TrackedTransaction holder = turns.current();
         if (holder != null && holder.state() == State.LOCKING) {
             return lock.retryNanos();
         }
@@ -333,7 +334,7 @@ public final class TransactionCore {
 
     /** A holder whose own thread has waited for a whole lease was not continued on another thread. */
     private void handleStall() {
-        for (Transaction waiter : turns.waiters()) {
+        for (TrackedTransaction waiter : turns.waiters()) {
             if (turns.sharesThreadWithHolder(waiter)) {
                 fail(waiter, Failure.OWN_THREAD, /* cause= */ null);
             }
@@ -343,7 +344,7 @@ public final class TransactionCore {
         }
     }
 
-    private void acquireFor(Transaction locking) {
+    private void acquireFor(TrackedTransaction locking) {
         Freshness freshness = freshnessFor(locking);
         if (freshness == null) {
             lock.request(nowNanos);
@@ -363,7 +364,7 @@ public final class TransactionCore {
     }
 
     /** Returns on what grounds a transaction may run now, or null if it must wait. */
-    private @Nullable Freshness freshnessFor(Transaction locking) {
+    private @Nullable Freshness freshnessFor(TrackedTransaction locking) {
         if (lock.isHeldSince(locking.firstCommand)) {
             return Freshness.PROVEN;
         }
@@ -417,7 +418,7 @@ public final class TransactionCore {
     /** Fails the transactions that have the turn or wait for it. One that is running learns that at its next step. */
     private void failTurns(Failure failure) {
         turns.waiters().forEach(waiter -> fail(waiter, failure, /* cause= */ null));
-        Transaction holder = turns.current();
+        TrackedTransaction holder = turns.current();
         if (holder != null) {
             fail(holder, failure, /* cause= */ null);
         }
@@ -425,18 +426,18 @@ public final class TransactionCore {
 
     // Transitions
 
-    private void run(Transaction transaction) {
+    private void run(TrackedTransaction transaction) {
         transaction.usedNanos = nowNanos;
         wake(transaction, State.RUNNING);
     }
 
-    private void await(Transaction transaction, PendingCommit commit, State state) {
+    private void await(TrackedTransaction transaction, PendingCommit commit, State state) {
         pending.addWaiter(commit, transaction);
         transaction.moveTo(state);
         commands.flush();
     }
 
-    private void fail(Transaction transaction, Failure failure, @Nullable Throwable cause) {
+    private void fail(TrackedTransaction transaction, Failure failure, @Nullable Throwable cause) {
         PendingCommit awaited = transaction.awaited;
         boolean isInDoubt = transaction.state() == State.COMMITTING && awaited != null && awaited.hasChanges();
         if (isInDoubt) {
@@ -448,7 +449,7 @@ public final class TransactionCore {
     }
 
     /** Ends a transaction's turn or wait. The member keeps a place in the lock's queue for its other waiters. */
-    private void leave(Transaction transaction) {
+    private void leave(TrackedTransaction transaction) {
         boolean hadTurn = transaction.equals(turns.current());
         pending.removeWaiter(transaction);
         turns.remove(transaction, nowNanos);
@@ -465,7 +466,7 @@ public final class TransactionCore {
         return migration != null ? Afterwards.KEEP : lock.afterTransaction(turns.hasWaiters(), pending, nowNanos);
     }
 
-    private void wake(Transaction transaction, State next) {
+    private void wake(TrackedTransaction transaction, State next) {
         transaction.moveTo(next);
         woken.add(transaction);
     }

@@ -2,9 +2,9 @@ package dev.pando.jdbc.internal.transaction;
 
 import static dev.pando.jdbc.internal.transaction.Caller.NEVER;
 
-import dev.pando.jdbc.internal.transaction.Transaction.Access;
-import dev.pando.jdbc.internal.transaction.Transaction.Freshness;
-import dev.pando.jdbc.internal.transaction.Transaction.State;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Access;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Freshness;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.State;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Turns {
     private final long leaseNanos;
-    private final Set<Transaction> queue = new LinkedHashSet<>();
+    private final Set<TrackedTransaction> queue = new LinkedHashSet<>();
     /** The transaction that has the turn; null if none has. */
-    private @Nullable Transaction current;
+    private @Nullable TrackedTransaction current;
     /** When the last turn has ended. */
     private long idleSinceNanos;
 
@@ -27,7 +27,7 @@ final class Turns {
         this.leaseNanos = leaseNanos;
     }
 
-    @Nullable Transaction current() {
+    @Nullable TrackedTransaction current() {
         return current;
     }
 
@@ -35,7 +35,7 @@ final class Turns {
         return !queue.isEmpty();
     }
 
-    List<Transaction> waiters() {
+    List<TrackedTransaction> waiters() {
         return List.copyOf(queue);
     }
 
@@ -51,10 +51,10 @@ final class Turns {
      * A holder cannot continue while its own thread waits. If it has only read, it gives up its turn at once, and checks
      * its reads later. Hibernate's generators of ids need that.
      */
-    void enqueue(Transaction arriving, long nowNanos) {
+    void enqueue(TrackedTransaction arriving, long nowNanos) {
         takeFromStalled(nowNanos);
         arriving.moveTo(State.QUEUED);
-        Transaction holder = current;
+        TrackedTransaction holder = current;
         if (holder != null && sharesThreadWithHolder(arriving) && holder.access() != Access.WRITTEN) {
             takeFrom(holder, nowNanos);
             giveTo(arriving);
@@ -67,7 +67,7 @@ final class Turns {
      * Returns whether a waiter's thread has made the holder's last statement. That need not be a deadlock, because an
      * asynchronous library continues the holder on another thread.
      */
-    boolean sharesThreadWithHolder(Transaction waiter) {
+    boolean sharesThreadWithHolder(TrackedTransaction waiter) {
         return current != null
                 && current.state() == State.RUNNING
                 && current.thread().equals(waiter.thread());
@@ -75,7 +75,7 @@ final class Turns {
 
     /** Returns whether a thread would have to wait for uncommitted writes that it has made itself. */
     boolean hasWritesOf(Object thread, long nowNanos) {
-        Transaction holder = current;
+        TrackedTransaction holder = current;
         if (holder == null || holder.state() != State.RUNNING || holder.access() != Access.WRITTEN) {
             return false;
         }
@@ -89,13 +89,13 @@ final class Turns {
 
     /** A migration keeps its turn, however slow it is. */
     void takeFromStalled(long nowNanos) {
-        Transaction holder = current;
+        TrackedTransaction holder = current;
         if (holder != null && nowNanos >= stallNanos() && !holder.isMigration()) {
             takeFrom(holder, nowNanos);
         }
     }
 
-    private void takeFrom(Transaction holder, long nowNanos) {
+    private void takeFrom(TrackedTransaction holder, long nowNanos) {
         if (holder.freshness == Freshness.CLOCK) {
             holder.freshness = Freshness.LAPSED;
         }
@@ -104,11 +104,11 @@ final class Turns {
     }
 
     /** Gives a free turn to the first waiter that may have it. */
-    void giveToNext(Predicate<Transaction> isAdmitted) {
+    void giveToNext(Predicate<TrackedTransaction> isAdmitted) {
         if (current != null) {
             return;
         }
-        for (Transaction waiter : queue) {
+        for (TrackedTransaction waiter : queue) {
             if (isAdmitted.test(waiter)) {
                 giveTo(waiter);
                 return;
@@ -116,14 +116,14 @@ final class Turns {
         }
     }
 
-    private void giveTo(Transaction next) {
+    private void giveTo(TrackedTransaction next) {
         queue.remove(next);
         next.moveTo(State.LOCKING);
         current = next;
     }
 
     /** Ends a transaction's turn, or its wait for one. */
-    void remove(Transaction leaving, long nowNanos) {
+    void remove(TrackedTransaction leaving, long nowNanos) {
         queue.remove(leaving);
         if (leaving.equals(current)) {
             current = null;

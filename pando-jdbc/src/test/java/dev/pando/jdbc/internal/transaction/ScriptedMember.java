@@ -8,7 +8,7 @@ import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.store.WriteLock;
 import dev.pando.jdbc.internal.transaction.Caller.Stop;
 import dev.pando.jdbc.internal.transaction.Commands.Sent;
-import dev.pando.jdbc.internal.transaction.Transaction.Need;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Need;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -77,20 +77,20 @@ final class ScriptedMember implements MemberView {
         }
     }
 
-    Transaction begin(Caller caller) {
-        return begin(new Transaction(null), caller);
+    TrackedTransaction begin(Caller caller) {
+        return begin(new TrackedTransaction(null), caller);
     }
 
-    Transaction begin(Transaction transaction, Caller caller) {
+    TrackedTransaction begin(TrackedTransaction transaction, Caller caller) {
         run(() -> core.lock(transaction, Need.LOCK, caller));
         return transaction;
     }
 
     /** Returns a transaction that has the lock, and has written. */
-    Transaction writer(String thread) {
-        Transaction transaction = begin(caller(thread, 0));
+    TrackedTransaction writer(String thread) {
+        TrackedTransaction transaction = begin(caller(thread, 0));
         respond();
-        transaction.note(Transaction.Access.WRITTEN);
+        transaction.note(TrackedTransaction.Access.WRITTEN);
         return transaction;
     }
 
@@ -98,13 +98,13 @@ final class ScriptedMember implements MemberView {
         return core.chainOn(head);
     }
 
-    void commit(Transaction transaction) {
+    void commit(TrackedTransaction transaction) {
         tags++;
         Proposal proposal = new Proposal(chain().tip(), tags, 1, new byte[1], 0);
         run(() -> core.commit(transaction, proposal, caller((String) transaction.thread(), 0)));
     }
 
-    void check(Transaction transaction, Stop stop) {
+    void check(TrackedTransaction transaction, Stop stop) {
         run(() -> {
             long unused = core.check(transaction, stop);
         });

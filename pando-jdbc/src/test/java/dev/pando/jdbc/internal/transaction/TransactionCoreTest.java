@@ -12,8 +12,8 @@ import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.store.PendingCommit.Decision;
 import dev.pando.jdbc.internal.transaction.Caller.Stop;
 import dev.pando.jdbc.internal.transaction.MemberView.Health;
-import dev.pando.jdbc.internal.transaction.Transaction.Freshness;
-import dev.pando.jdbc.internal.transaction.Transaction.State;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.Freshness;
+import dev.pando.jdbc.internal.transaction.TrackedTransaction.State;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ final class TransactionCoreTest {
     void keptLockNeedsNoRequestAndIsReleasedWhenIdle() {
         keepLock();
 
-        Transaction next = member.begin(caller("a", 0));
+        TrackedTransaction next = member.begin(caller("a", 0));
         assertThat(next.state()).isEqualTo(State.RUNNING);
         assertThat(next.freshness()).isEqualTo(Freshness.CLOCK);
 
@@ -52,8 +52,8 @@ final class TransactionCoreTest {
 
     @Test
     void keptLockIsNotTrustedAfterHalfALease() {
-        Transaction slow = member.writer("a");
-        Transaction next = member.begin(caller("b", HOUR_MS));
+        TrackedTransaction slow = member.writer("a");
+        TrackedTransaction next = member.begin(caller("b", HOUR_MS));
         member.pass(LEASE_MS / 2);
 
         member.run(() -> member.core.abort(slow));
@@ -65,8 +65,8 @@ final class TransactionCoreTest {
 
     @Test
     void busyMemberPassesTheLockOnAfterItsShare() {
-        Transaction first = member.writer("a");
-        Transaction next = member.begin(caller("b", HOUR_MS));
+        TrackedTransaction first = member.writer("a");
+        TrackedTransaction next = member.begin(caller("b", HOUR_MS));
         member.otherRequests();
         member.pass(20);
 
@@ -79,7 +79,7 @@ final class TransactionCoreTest {
 
     @Test
     void memberThatWasRemovedFromTheQueueAsksAgainAtOnce() {
-        Transaction evicted = member.writer("a");
+        TrackedTransaction evicted = member.writer("a");
         member.otherWrites();
         member.otherRequests();
 
@@ -90,13 +90,13 @@ final class TransactionCoreTest {
 
     @Test
     void tenThousandWaitersTakeTheirTurnsInOrder() {
-        Transaction holder = member.writer("holder");
-        List<Transaction> waiters = IntStream.range(0, 10_000)
+        TrackedTransaction holder = member.writer("holder");
+        List<TrackedTransaction> waiters = IntStream.range(0, 10_000)
                 .mapToObj(i -> member.begin(caller("thread " + i, HOUR_MS)))
                 .toList();
         member.commit(holder);
 
-        for (Transaction waiter : waiters) {
+        for (TrackedTransaction waiter : waiters) {
             assertThat(waiter.state()).isEqualTo(State.RUNNING);
             member.commit(waiter);
             member.respond();
@@ -106,8 +106,8 @@ final class TransactionCoreTest {
 
     @Test
     void threadThatWaitsForItsOwnWritesFailsAfterALease() {
-        Transaction outer = member.writer("a");
-        Transaction inner = member.begin(caller("a", HOUR_MS));
+        TrackedTransaction outer = member.writer("a");
+        TrackedTransaction inner = member.begin(caller("a", HOUR_MS));
 
         member.pass(LEASE_MS - 1);
         assertThat(inner.state()).isEqualTo(State.QUEUED);
@@ -120,7 +120,7 @@ final class TransactionCoreTest {
     @ParameterizedTest
     @EnumSource(Stop.class)
     void commitOnAMemberThatServesWaitsForItsOutcome(Stop stop) {
-        Transaction committing = member.writer("a");
+        TrackedTransaction committing = member.writer("a");
         member.commit(committing);
         member.pass(stop == Stop.CANCELLED ? 4_999 : 60_000);
 
@@ -133,7 +133,7 @@ final class TransactionCoreTest {
     @ParameterizedTest
     @CsvSource({"NONE,29999,COMMITTING", "INTERRUPTED,29999,COMMITTING", "CANCELLED,0,IN_DOUBT", "NONE,30000,IN_DOUBT"})
     void commitInAnOutageIsInDoubtOnlyAfterACancellationOrALongWait(Stop stop, long waitedMs, State expected) {
-        Transaction committing = member.writer("a");
+        TrackedTransaction committing = member.writer("a");
         member.commit(committing);
         member.health = Health.UNAVAILABLE;
         member.pass(waitedMs);
@@ -145,7 +145,7 @@ final class TransactionCoreTest {
 
     @Test
     void cancelledCommitGivesUpOnALeaderThatDoesNotRespond() {
-        Transaction committing = member.writer("a");
+        TrackedTransaction committing = member.writer("a");
         member.commit(committing);
         member.pass(5_000);
 
@@ -156,8 +156,8 @@ final class TransactionCoreTest {
 
     @Test
     void stopFailsTheHolderAndTheWaiters() {
-        Transaction holder = member.writer("a");
-        Transaction waiter = member.begin(caller("b", HOUR_MS));
+        TrackedTransaction holder = member.writer("a");
+        TrackedTransaction waiter = member.begin(caller("b", HOUR_MS));
 
         member.run(member.core::stop);
         member.begin(holder, caller("a", 0));
@@ -168,7 +168,7 @@ final class TransactionCoreTest {
 
     @Test
     void commandThatFailsWithAnUnknownOutcomeLeavesItsTransactionInDoubt() {
-        Transaction committing = member.writer("a");
+        TrackedTransaction committing = member.writer("a");
         member.commit(committing);
 
         member.run(() -> member.core.failed(member.inFlight.remove(), Decision.UNKNOWN, new IllegalStateException()));
@@ -178,7 +178,7 @@ final class TransactionCoreTest {
 
     @Test
     void busyTimeoutOfZeroOutlastsARoundTrip() {
-        Transaction locking = member.begin(caller("a", 0));
+        TrackedTransaction locking = member.begin(caller("a", 0));
         member.pass(4_000);
 
         member.check(locking, Stop.INTERRUPTED);
@@ -192,7 +192,7 @@ final class TransactionCoreTest {
     void waitForAnotherHolderIsAnOutageOnlyIfTheLeaderDoesNotRespond(Health health, boolean responds, Failure failure) {
         member.otherRequests();
         member.responds = responds;
-        Transaction locking = member.begin(caller("a", 9_500));
+        TrackedTransaction locking = member.begin(caller("a", 9_500));
         for (int second = 0; second < 9; second++) {
             member.pass(1_000);
             member.otherRequests();
@@ -209,8 +209,8 @@ final class TransactionCoreTest {
     @ParameterizedTest
     @CsvSource({"false,ENDED", "true,FAILED"})
     void endWithoutACommitSharesTheFateOfTheCommitsThatItHasSeen(boolean isLost, State expected) {
-        Transaction first = member.writer("a");
-        Transaction next = member.begin(caller("b", HOUR_MS));
+        TrackedTransaction first = member.writer("a");
+        TrackedTransaction next = member.begin(caller("b", HOUR_MS));
         member.commit(first);
         next.dependOn(member.chain());
 
@@ -228,8 +228,8 @@ final class TransactionCoreTest {
     @ParameterizedTest
     @CsvSource({"0,ENDED", "1,CONFIRMING"})
     void readsThatMatchDifferentDurableStatesDependOnThePendingCommits(int secondState, State expected) {
-        Transaction first = member.writer("a");
-        Transaction next = member.begin(caller("b", HOUR_MS));
+        TrackedTransaction first = member.writer("a");
+        TrackedTransaction next = member.begin(caller("b", HOUR_MS));
         member.commit(first);
         Chain beneath = member.chain();
         next.noteMatch(beneath, new Head(0, 0));
@@ -243,9 +243,9 @@ final class TransactionCoreTest {
     @Test
     void slowMigrationKeepsItsTurnAndTheLock() {
         member.responds = true;
-        Transaction migration = member.begin(new Transaction(new MigrationLock()), caller("tool", 0));
+        TrackedTransaction migration = member.begin(new TrackedTransaction(new MigrationLock()), caller("tool", 0));
         member.pass(1);
-        Transaction other = member.begin(caller("other", HOUR_MS));
+        TrackedTransaction other = member.begin(caller("other", HOUR_MS));
 
         for (int i = 0; i < 70; i++) {
             member.pass(LEASE_MS);
@@ -259,7 +259,7 @@ final class TransactionCoreTest {
     @Test
     void migrationThatHasCommittedKeepsTheLockThroughALongPauseAndThenReleasesIt() {
         MigrationLock lock = new MigrationLock();
-        Transaction migration = member.begin(new Transaction(lock), caller("tool", 0));
+        TrackedTransaction migration = member.begin(new TrackedTransaction(lock), caller("tool", 0));
         member.respond();
         member.commit(migration);
         member.respond();
@@ -275,7 +275,7 @@ final class TransactionCoreTest {
 
     @Test
     void commitOfAMigrationsSecondConnectionDoesNotPassTheLockOn() {
-        member.begin(new Transaction(new MigrationLock()), caller("tool", 0));
+        member.begin(new TrackedTransaction(new MigrationLock()), caller("tool", 0));
         member.respond();
         member.otherRequests();
 
@@ -288,7 +288,7 @@ final class TransactionCoreTest {
 
     @Test
     void migrationCommitsNothingAfterAnotherMembersWrite() {
-        Transaction migration = member.begin(new Transaction(new MigrationLock()), caller("tool", 0));
+        TrackedTransaction migration = member.begin(new TrackedTransaction(new MigrationLock()), caller("tool", 0));
         member.respond();
         member.otherWrites();
 

@@ -30,19 +30,19 @@ import org.jspecify.annotations.Nullable;
  * cluster before its schema's log entry.
  */
 public final class SqliteStore implements Store<Connection, Connection>, Browsable {
-    private final Database database;
-    private @Nullable Database preview;
+    private final DatabaseParts database;
+    private @Nullable DatabaseParts preview;
 
-    private SqliteStore(Database database) {
+    private SqliteStore(DatabaseParts database) {
         this.database = database;
     }
 
     public static SqliteStore open(MachineContext context, NavigableMap<Integer, Migrations.Step> steps) {
         DatabaseFiles.requireOwnFiles(context);
-        SqliteStore store = new SqliteStore(new Database(context, DatabaseFiles.DATA, steps));
+        SqliteStore store = new SqliteStore(new DatabaseParts(context, DatabaseFiles.DATA, steps));
         boolean isImported = store.database.migrations.isImported;
         if (isImported || store.nextMigration().isPresent()) {
-            Database preview = new Database(context, DatabaseFiles.PREVIEW, steps);
+            DatabaseParts preview = new DatabaseParts(context, DatabaseFiles.PREVIEW, steps);
             store.preview = preview;
             preview.migrations.tryUpTo(0);
             if (isImported) {
@@ -53,7 +53,7 @@ public final class SqliteStore implements Store<Connection, Connection>, Browsab
         return store;
     }
 
-    private static void requireColumnsOf(Database declared, Database imported) {
+    private static void requireColumnsOf(DatabaseParts declared, DatabaseParts imported) {
         List<String> missing = DatabaseFiles.missingColumns(declared.writer.link, imported.writer.link);
         if (!missing.isEmpty()) {
             throw new IllegalArgumentException("The database lacks the columns " + missing + ". Let Sqlite.schema()"
@@ -61,7 +61,7 @@ public final class SqliteStore implements Store<Connection, Connection>, Browsab
         }
     }
 
-    private Database readable() {
+    private DatabaseParts readable() {
         return database.migrations.hasSchema() ? database : Objects.requireNonNull(preview);
     }
 

@@ -23,7 +23,7 @@ import org.rocksdb.RocksDBException;
  * after a spill, an {@link UndoLog} restores the old values. Queries and checkpoints begin only between commands, so
  * they never see a part of one.
  */
-final class Transaction extends Scope {
+final class CommandScope extends Scope {
     /** More pending range deletions than this cause a spill, because each get searches them. */
     private static final int MAX_DELETED_RANGES = 16;
 
@@ -57,7 +57,7 @@ final class Transaction extends Scope {
         void run() throws RocksDBException, IOException;
     }
 
-    Transaction(Database database, WriteSet buffered, boolean isCommand) {
+    CommandScope(OpenDatabase database, WriteSet buffered, boolean isCommand) {
         super(database);
         this.buffered = buffered;
         this.isCommand = isCommand;
@@ -281,7 +281,7 @@ final class Transaction extends Scope {
 
         @Override
         public void deleteRange(byte @Nullable [] from, byte @Nullable [] to) {
-            Transaction.this.deleteRange(family, KeyRange.copyOf(from, to));
+            CommandScope.this.deleteRange(family, KeyRange.copyOf(from, to));
         }
 
         @Override

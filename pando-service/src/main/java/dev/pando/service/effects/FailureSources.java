@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * Lets several sources share one kind of failure in the status. That failure ends only when all of them have recovered.
  * Used on the state machine thread.
  */
-public final class OngoingFailures {
+public final class FailureSources {
     private static final int MAX_OTHERS = 10;
 
     private final Failure.Kind kind;
@@ -18,7 +18,7 @@ public final class OngoingFailures {
 
     private record Report(String summary, Throwable cause) {}
 
-    public OngoingFailures(Failure.Kind kind) {
+    public FailureSources(Failure.Kind kind) {
         this.kind = kind;
     }
 

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.NavigableMap;
 
 /** The parts that work on one database file of an {@code onStore} service. Used on the state machine thread. */
-final class Database implements AutoCloseable {
+final class DatabaseParts implements AutoCloseable {
     final Writer writer;
     final Readers readers;
     final RecordTable records;
@@ -19,7 +19,7 @@ final class Database implements AutoCloseable {
 
     private final Links links;
 
-    Database(MachineContext context, String name, NavigableMap<Integer, Migrations.Step> steps) {
+    DatabaseParts(MachineContext context, String name, NavigableMap<Integer, Migrations.Step> steps) {
         Path file = context.directory().resolve(name);
         links = new Links(context);
         context.closeIfFactoryFails(links);
@@ -27,7 +27,7 @@ final class Database implements AutoCloseable {
         links.protect(file, writer.link);
         migrations = new Migrations(writer, steps);
         records = new RecordTable(writer.link, () -> writer.link.run("BEGIN"));
-        readers = new Readers(links, file, writer.link, Database::asChecked);
+        readers = new Readers(links, file, writer.link, DatabaseParts::asChecked);
         checkpoints = new Checkpoints(links, file, writer.link);
     }
 

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 
 /** What a {@link Step} has returned or thrown. Exactly one component is null. */
-record Outcome<T>(@Nullable T value, @Nullable SQLException error) {
+record StepResult<T>(@Nullable T value, @Nullable SQLException error) {
     private static final int MAX_SMALL_COLUMNS = 2;
 
     /** The application sees an error too, so an error counts as a result. */
-    static <T> Outcome<T> of(Step<T> step, StatementPool pool, Backend backend) {
+    static <T> StepResult<T> of(Step<T> step, StatementPool pool, Backend backend) {
         try {
-            return new Outcome<>(step.run(pool, backend), null);
+            return new StepResult<>(step.run(pool, backend), null);
         } catch (SQLException e) {
-            return new Outcome<>(null, e);
+            return new StepResult<>(null, e);
         }
     }
 
@@ -41,12 +41,12 @@ record Outcome<T>(@Nullable T value, @Nullable SQLException error) {
     }
 
     /** Returns whether the application can see no difference. Equal values need no hash, but blobs are never equal. */
-    boolean isSameAs(Outcome<?> other) {
+    boolean isSameAs(StepResult<?> other) {
         return (value != null && value.equals(other.value)) || digest().equals(other.digest());
     }
 
     /** Returns a test for later outcomes that needs little memory. Most are never tested, so a small one is not hashed. */
-    Predicate<Outcome<?>> remember() {
+    Predicate<StepResult<?>> remember() {
         if (isSmall()) {
             return this::isSameAs;
         }

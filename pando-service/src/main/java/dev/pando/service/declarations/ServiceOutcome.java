@@ -12,14 +12,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What a service's state machine returns for a command or a query. {@link OutcomeJson} encodes it. */
-public sealed interface Outcome {
+public sealed interface ServiceOutcome {
     static OutcomeUnknownException undecodable(IllegalArgumentException cause) {
         return new OutcomeUnknownException(
                 "The command was applied, but its result cannot be decoded. " + cause.getMessage(), cause);
     }
 
     /** What a handler has returned. */
-    final class Result implements Outcome, EncodedEarly {
+    final class Result implements ServiceOutcome, EncodedEarly {
         /** The declared name of the request. */
         final String name;
 
@@ -88,7 +88,7 @@ public sealed interface Outcome {
     record Failure(
             String name,
             Map<String, @Nullable Object> fields,
-            @Nullable String message) implements Outcome {
+            @Nullable String message) implements ServiceOutcome {
         @Override
         public String toString() {
             return "error " + name + " " + fields + " (" + message + ")";
@@ -100,11 +100,11 @@ public sealed interface Outcome {
      *
      * @param json null if this member has not kept it
      */
-    record Stored(@Nullable String json) implements Outcome {}
+    record Stored(@Nullable String json) implements ServiceOutcome {}
 
     /** An outcome that the leader has encoded into an effect. Clients receive that JSON as it is. */
     @SuppressWarnings("ArrayRecordComponent") // compared by its content
-    record Evaluated(byte[] json) implements Outcome {
+    record Evaluated(byte[] json) implements ServiceOutcome {
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Evaluated evaluated && Arrays.equals(json, evaluated.json);

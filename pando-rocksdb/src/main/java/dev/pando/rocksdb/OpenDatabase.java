@@ -36,9 +36,9 @@ import org.rocksdb.WriteBatch;
  * Families}.
  *
  * <p>Only an open {@link Scope} may read or write, which keeps {@link #close} from freeing objects that are in use.
- * Queries read concurrently, but only one {@link Transaction} at a time writes.
+ * Queries read concurrently, but only one {@link CommandScope} at a time writes.
  */
-final class Database {
+final class OpenDatabase {
     /** A range with fewer keys is deleted key by key, because each range tombstone in a memtable slows all reads. */
     private static final int MIN_RANGE_TOMBSTONE_KEYS = 256;
 
@@ -51,7 +51,7 @@ final class Database {
     final ReadOptions latest;
 
     private final Resources resources = new Resources();
-    private final Failures failures;
+    private final RocksErrors failures;
     private final CheckpointVerifier verifier;
     private final RocksDB db;
 
@@ -64,11 +64,11 @@ final class Database {
     /** The number of write batches since the database was opened. Only transactions use it. */
     private long versionNumber;
 
-    Database(MachineContext context, List<String> otherFamilies, BiConsumer<String, Options> tuning) {
+    OpenDatabase(MachineContext context, List<String> otherFamilies, BiConsumer<String, Options> tuning) {
         NativeLibrary.require();
         directory = context.directory();
         scopes = new Scopes(directory);
-        failures = new Failures(context);
+        failures = new RocksErrors(context);
         List<String> declared = Stream.concat(Stream.of("default"), otherFamilies.stream())
                 .distinct()
                 .toList();
@@ -150,7 +150,8 @@ final class Database {
         try {
             return resources.add(RocksDB.open(options, directory.toString(), descriptors, handles));
         } catch (RocksDBException e) {
-            if (Failures.hasCode(e, Status.Code.InvalidArgument) || Failures.hasCode(e, Status.Code.NotSupported)) {
+            if (RocksErrors.hasCode(e, Status.Code.InvalidArgument)
+                    || RocksErrors.hasCode(e, Status.Code.NotSupported)) {
                 throw ForeignDatabase.unsuitable(directory, e);
             }
             throw e;
@@ -298,7 +299,7 @@ final class Database {
             verifier.verify(target);
             return immutable;
         } catch (IOException | RocksDBException e) {
-            if (Failures.isCorruption(e)) {
+            if (RocksErrors.isCorruption(e)) {
                 throw failures.of(e);
             }
             throw new IOException("The checkpoint of RocksDB in " + directory + " failed: " + e, e);

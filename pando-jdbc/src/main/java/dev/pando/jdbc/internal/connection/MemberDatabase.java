@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the connections of one member share. Thread-safe. */
-public final class Database {
-    private static final Logger log = LoggerFactory.getLogger(Database.class);
+public final class MemberDatabase {
+    private static final Logger log = LoggerFactory.getLogger(MemberDatabase.class);
 
     /**
      * The client info with which a connection keeps the write lock between its transactions. See {@link
@@ -77,12 +77,12 @@ public final class Database {
     private int openConnections;
 
     /** @param stores returns the store that the member has opened last */
-    public Database(
+    public MemberDatabase(
             Member member, Supplier<DriverStore> stores, DatabaseOptions options, int maxEntryBytes, Duration lease) {
         this(member, stores, options, maxEntryBytes, lease, new RealEnvironment());
     }
 
-    public Database(
+    public MemberDatabase(
             Member member,
             Supplier<DriverStore> stores,
             DatabaseOptions options,

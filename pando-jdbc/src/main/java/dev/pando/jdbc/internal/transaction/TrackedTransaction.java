@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The state of one transaction, or of one statement in auto-commit mode. The {@link TransactionCore} makes the
  * transitions. The transaction's caller reads the state, and notes what the application has seen.
  */
-public final class Transaction {
+public final class TrackedTransaction {
     /** Where a transaction is in its life. One transaction of a member at a time has the <i>turn</i>. */
     public enum State {
         /** It has no turn, and waits for nothing: it is new, reads a snapshot, has stalled, or was rejected. */
@@ -104,7 +104,7 @@ public final class Transaction {
     private @Nullable Failure failure;
     private @Nullable Throwable cause;
 
-    public Transaction(@Nullable MigrationLock migration) {
+    public TrackedTransaction(@Nullable MigrationLock migration) {
         this.migration = migration;
     }
 
@@ -180,8 +180,8 @@ public final class Transaction {
     }
 
     /** Returns a transaction that only waits for the pending commits which this failed one has seen. */
-    public Transaction remainder() {
-        Transaction remainder = new Transaction(/* migration= */ null);
+    public TrackedTransaction remainder() {
+        TrackedTransaction remainder = new TrackedTransaction(/* migration= */ null);
         remainder.seen = seen;
         return remainder;
     }

@@ -10,10 +10,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** Converts the errors of one database to exceptions, and reports corruption to Pando. Thread-safe. */
-final class Failures {
+final class RocksErrors {
     private final MachineContext context;
 
-    Failures(MachineContext context) {
+    RocksErrors(MachineContext context) {
         this.context = context;
     }
 
