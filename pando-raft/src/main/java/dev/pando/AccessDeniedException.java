@@ -5,7 +5,6 @@ package dev.pando;
  * effect. A retry fails in the same way until the access policy changes.
  *
  * @apiNote Application API.
- * @since 0.4
  */
 public final class AccessDeniedException extends NotDoneException {
     private static final long serialVersionUID = 1L;

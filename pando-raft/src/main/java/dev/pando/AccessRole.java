@@ -7,7 +7,6 @@ import java.util.Objects;
  * What a caller may do. Each role includes the roles before it.
  *
  * @apiNote Application API.
- * @since 0.4
  */
 public enum AccessRole {
     /** May see status, members and metrics, but no data. */

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param certificateExpiry when the first certificate expires in the chain from this server's own to its root CA; empty
  *     without TLS files. {@link #equals} ignores it. Since 0.5
  * @apiNote Application API.
- * @since 0.4
  */
 public record AccessStatus(
         Mode mode,
@@ -35,11 +34,7 @@ public record AccessStatus(
         this(mode, hash, problem, denials, "", Optional.empty());
     }
 
-    /**
-     * Returns whether the server denies what its policy does not grant. It does not in {@link Mode#AUDIT}.
-     *
-     * @since 0.8
-     */
+    /** Returns whether the server denies what its policy does not grant. It does not in {@link Mode#AUDIT}. */
     public boolean isEnforcing() {
         return mode == Mode.ENFORCE || mode == Mode.CUSTOM;
     }

@@ -13,7 +13,6 @@ import java.util.List;
  * @param command the CLI command that settles the alarm. If the operator must choose a member, it has the word
  *     {@code MEMBER} in place of that member's id
  * @apiNote Application API.
- * @since 0.5
  */
 public record Alarm(Kind kind, List<MemberId> members, String message, String command) {
     public Alarm {

@@ -7,6 +7,5 @@ package dev.pando;
  * @param index the entry's log index
  * @param term the term of the leader that appended the entry
  * @apiNote Application API.
- * @since 0.1
  */
 public record Appended(long index, long term) {}

@@ -10,7 +10,6 @@ import dev.pando.transport.Principal;
  * threads, including its event loops, so an implementation must be thread-safe and must not block.
  *
  * @apiNote Extension point.
- * @since 0.4
  */
 @FunctionalInterface
 public interface Authorizer {

@@ -18,7 +18,6 @@ import java.util.Objects;
  * @param bytes the size of the backup
  * @param snapshotIndex the last index that the snapshot covers; 0 if the backup holds every entry from index 1
  * @apiNote Application API.
- * @since 0.1
  */
 public record Backup(ClusterId cluster, long lastIndex, long lastTerm, long bytes, long snapshotIndex) {
 

@@ -16,7 +16,6 @@ import dev.pando.internal.call.QueryCancellation;
  *
  * @see StateMachine#mayInterruptQueries
  * @apiNote Application API.
- * @since 0.5
  */
 public interface Cancellation {
 

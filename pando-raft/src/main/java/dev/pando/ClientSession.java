@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>Java applications that can connect to a member directly should use {@link PandoClient} instead.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface ClientSession {
     /** The number of most recent sequence numbers whose results a session keeps. */

@@ -5,7 +5,6 @@ package dev.pando;
  * cause gives the reason.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class ClosedException extends RaftException {
     private static final long serialVersionUID = 1L;

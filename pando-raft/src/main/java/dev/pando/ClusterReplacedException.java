@@ -9,7 +9,6 @@ package dev.pando;
  * <p>A group's client reports {@link UnknownGroupException} instead.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public final class ClusterReplacedException extends NotDoneException {
     private static final long serialVersionUID = 1L;

@@ -18,7 +18,6 @@ import java.util.function.ToIntFunction;
  * members can read it.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Codec<T> {
 
@@ -87,18 +86,12 @@ public interface Codec<T> {
      *
      * <p>Older code lacks this check, so the command may still enter the log earlier. A state machine that accepts such
      * an entry without reading {@link CommandContext#version} is halted.
-     *
-     * @since 0.4
      */
     default int requiredVersion(T command) {
         return 0;
     }
 
-    /**
-     * Returns a codec for commands that is like this one, but takes {@link #requiredVersion} from a function.
-     *
-     * @since 0.4
-     */
+    /** Returns a codec for commands that is like this one, but takes {@link #requiredVersion} from a function. */
     default Codec<T> withRequiredVersion(ToIntFunction<? super T> versionOf) {
         return new VersionedCodec<>(this, Objects.requireNonNull(versionOf, "versionOf"));
     }
@@ -111,7 +104,6 @@ public interface Codec<T> {
      * @param encoded the bytes that the caller sent, which may be invalid; must not be modified
      * @param usual the default: {@link AccessRole#WRITE} if the request was submitted as a command, and
      *     {@link AccessRole#READ} if it is a query
-     * @since 0.4
      */
     default AccessRole requiredRole(byte[] encoded, AccessRole usual) {
         return usual;
@@ -123,7 +115,6 @@ public interface Codec<T> {
      * consensus thread, and only if {@link #requiredRole} is that role. An exception denies the request.
      *
      * @param encoded the bytes that the caller sent, which may be invalid; must not be modified
-     * @since 0.5
      */
     default boolean requiresAdminOfEverything(byte[] encoded) {
         return false;
@@ -134,7 +125,6 @@ public interface Codec<T> {
      * name. The text should hold no user data. This method is called like {@link #requiresAdminOfEverything}.
      *
      * @param encoded the bytes that the caller sent, which may be invalid; must not be modified
-     * @since 0.5
      */
     default String auditAction(byte[] encoded) {
         return "submit admin command";
@@ -145,8 +135,6 @@ public interface Codec<T> {
      * request and its usual role.
      *
      * <p>That codec has to decode each request. To avoid that, override {@link #requiredRole} instead.
-     *
-     * @since 0.4
      */
     default Codec<T> withRequiredRole(BiFunction<? super T, AccessRole, AccessRole> roleOf) {
         return new RoleCodec<>(this, Objects.requireNonNull(roleOf, "roleOf"));
@@ -157,8 +145,6 @@ public interface Codec<T> {
      * An urgent command is admitted when its client or member has reached the limit on pending commands, and is sent
      * before the unsent commands of other threads. It never overtakes a command of its own thread. It fails with
      * {@link OverloadedException} only if thousands of asynchronous urgent commands are pending as well.
-     *
-     * @since 0.3
      */
     default boolean isUrgent(T command) {
         return false;

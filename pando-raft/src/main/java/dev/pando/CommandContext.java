@@ -8,7 +8,6 @@ import java.util.random.RandomGenerator;
  * on every member, and valid only while the command is being applied.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface CommandContext {
 
@@ -46,8 +45,6 @@ public interface CommandContext {
     /**
      * Returns the state machine's {@linkplain MachineType#withVersion version} that is active at this entry, also when
      * the entry is replayed. It never decreases along the log, may skip numbers, and never exceeds the declared version.
-     *
-     * @since 0.4
      */
     default int version() {
         return 0;
@@ -59,8 +56,6 @@ public interface CommandContext {
      * the same entry on all members; an application uses {@link #version} for that.
      *
      * <p>The default is the lowest level, so a context that wraps another must forward this method.
-     *
-     * @since 0.6
      */
     default int protocolLevel() {
         return ProtocolLevel.LOWEST;

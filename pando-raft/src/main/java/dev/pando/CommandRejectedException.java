@@ -6,7 +6,6 @@ package dev.pando;
  * {@link HandlerFailedException} reports a faulty handler instead.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public sealed class CommandRejectedException extends RaftException
         permits HandlerFailedException, QuotaExceededException {

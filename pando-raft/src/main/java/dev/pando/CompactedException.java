@@ -8,7 +8,6 @@ package dev.pando;
  * history starts.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class CompactedException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -8,6 +8,5 @@ package dev.pando;
  * @param snapshotIndex the last index that the member's snapshot covers, or 0 if there is none
  * @param logBytes the size of the remaining log, without preallocated space
  * @apiNote Application API.
- * @since 0.2
  */
 public record Compaction(long firstIndex, long snapshotIndex, long logBytes) {}

@@ -11,7 +11,6 @@ import java.util.Objects;
  * <p>A {@link Projection} follows the policy too. It calls the policy on its own thread, and never compacts earlier.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 @FunctionalInterface
 public interface CompactionPolicy {

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the type of queries
  * @param <A> the type of their results
  * @apiNote Application API.
- * @since 0.3
  */
 public interface ConcurrentQueryable<Q, A> extends Queryable<Q, A> {
 

@@ -4,7 +4,6 @@ package dev.pando;
  * The consistency level of a read.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public enum Consistency {
     /**

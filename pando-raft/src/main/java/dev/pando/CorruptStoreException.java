@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
  * becomes unready, discards the instance, and rebuilds it from an intact checkpoint and the log.
  *
  * @apiNote Application API.
- * @since 0.4
  */
 public final class CorruptStoreException extends UncheckedIOException {
     private static final long serialVersionUID = 1;

@@ -13,7 +13,6 @@ import java.util.Optional;
  *
  * @param encoded the entry as it is stored in every member's log
  * @apiNote Application API.
- * @since 0.1
  */
 @SuppressWarnings("exports") // applications read an entry through its methods, and not through its internal component
 public record Entry(LogEntry encoded) {

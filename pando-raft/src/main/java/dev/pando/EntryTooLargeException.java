@@ -5,7 +5,6 @@ package dev.pando;
  * all members, in a rolling restart.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class EntryTooLargeException extends RaftException {
     private static final long serialVersionUID = 1L;

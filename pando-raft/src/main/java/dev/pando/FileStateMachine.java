@@ -17,7 +17,6 @@ import java.util.concurrent.Callable;
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
  * @apiNote Application API.
- * @since 0.3
  */
 public interface FileStateMachine<C, R> extends StateMachine<C, R> {
 
@@ -43,7 +42,6 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
      *
      * @return empty (the default) to declare nothing. The store's files then cause no halt, and the factory must create
      *     the same content on every member
-     * @since 0.4
      */
     default Optional<Boolean> hasInitialState() {
         return Optional.empty();
@@ -68,8 +66,6 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
      * Returns the store's metrics for {@link Member#storeMetrics}, or empty (the default). The thread that collects
      * metrics calls this method, concurrently with all others and possibly after {@code close}. It must be fast.
      * Whatever it throws counts as empty.
-     *
-     * @since 0.4
      */
     default Optional<StoreMetrics> storeMetrics() {
         return Optional.empty();

@@ -14,7 +14,6 @@ import java.util.Optional;
  * @param hosts sorted by address
  * @param operations the running and the recently ended operations, oldest first
  * @apiNote Application API.
- * @since 0.3
  */
 public record Fleet(
         Optional<ClusterId> id,

@@ -5,7 +5,6 @@ package dev.pando;
  * throws this if the name was started twice; delete one of the two clusters then.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class GroupExistsException extends NotDoneException {
     private static final long serialVersionUID = 1L;

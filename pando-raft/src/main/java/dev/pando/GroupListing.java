@@ -18,7 +18,6 @@ import java.util.Optional;
  * @param isFiltered whether an access policy may have hidden groups, with their troubles, operations and share of the
  *     hosts' loads; since 0.4
  * @apiNote Application API.
- * @since 0.2
  */
 public record GroupListing(
         List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet, List<Trouble> troubles, boolean isFiltered) {
@@ -32,7 +31,6 @@ public record GroupListing(
      * Checks that the listing can support a decision that affects all groups, such as stopping a host.
      *
      * @throws AccessDeniedException if it is filtered
-     * @since 0.4
      */
     public void requireComplete() {
         if (isFiltered) {

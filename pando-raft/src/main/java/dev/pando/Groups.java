@@ -22,7 +22,6 @@ import java.util.function.Consumer;
  * the operation is blocked or out of reach for the client's timeout. Use {@link #follow} or {@link #cancel} then.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public interface Groups {
     /**
@@ -147,7 +146,6 @@ public interface Groups {
      * Lets a drained host receive replicas again, and cancels its running drains. Nothing moves until a rebalance.
      *
      * @throws NotDoneException if the fleet has no such host
-     * @since 0.3
      */
     void undrain(String host);
 
@@ -157,7 +155,6 @@ public interface Groups {
      *
      * @return whether the fleet had the host
      * @throws NotDoneException if the host responds
-     * @since 0.3
      */
     boolean removeHost(String host);
 
@@ -167,7 +164,6 @@ public interface Groups {
      * it is restored or deleted. New names are refused until each lost host is drained or removed.
      *
      * @throws NotDoneException if the metadata group has a quorum and has not split, or there is no fleet
-     * @since 0.3
      */
     void rebuildFleet();
 
@@ -176,7 +172,6 @@ public interface Groups {
      * call this in a rehearsal.
      *
      * @throws NotDoneException if the metadata group has a quorum and has not split, or there is no fleet
-     * @since 0.5
      */
     void rebuildFleetAndGiveUpOld();
 
@@ -191,7 +186,6 @@ public interface Groups {
      * @return the hosts that the declaration has reached. Repeat the call once a moved host that is down has started
      * @throws NotDoneException if the client has addresses of the old side; nothing has changed
      * @throws NoLeaderException if a rebuilt fleet has no quorum; nothing has changed
-     * @since 0.5
      */
     List<String> giveUpOldHosts();
 
@@ -200,7 +194,6 @@ public interface Groups {
      * sides still run, so first stop the side that does not continue.
      *
      * @return whether a host had the alarm
-     * @since 0.5
      */
     boolean dismissAlarm();
 
@@ -211,7 +204,6 @@ public interface Groups {
      *
      * @throws UnknownGroupException if no host that responds has a replica of that cluster
      * @throws NotDoneException if another caller has changed the name's owner meanwhile; nothing has changed
-     * @since 0.4
      */
     void adopt(String name, ClusterId cluster);
 
@@ -223,7 +215,6 @@ public interface Groups {
      * @param host any host of the other fleet, or a host that has none
      * @throws NoLeaderException if either metadata group has no quorum; nothing has changed
      * @throws NotDoneException if the other hosts enforce an access policy, and one of this fleet does not
-     * @since 0.4
      */
     void merge(String host);
 
@@ -232,22 +223,16 @@ public interface Groups {
      * this only if the other copy is permanently gone; the writes that only that copy has are lost.
      *
      * @return whether the host was fenced
-     * @since 0.4
      */
     boolean unfence(String host);
 
-    /**
-     * Returns the running and the recently ended operations, oldest first; none if the hosts are standalone.
-     *
-     * @since 0.3
-     */
+    /** Returns the running and the recently ended operations, oldest first; none if the hosts are standalone. */
     List<Fleet.Operation> operations();
 
     /**
      * Waits until an operation has ended, and returns it, also if it has failed.
      *
      * @throws NotDoneException if the fleet has no such operation
-     * @since 0.3
      */
     Fleet.Operation follow(long operation);
 
@@ -256,7 +241,6 @@ public interface Groups {
      *
      * @return false if the operation had already ended
      * @throws NotDoneException if the fleet has no such operation, or it is a deletion, which takes effect at once
-     * @since 0.3
      */
     boolean cancel(long operation);
 
@@ -264,8 +248,6 @@ public interface Groups {
      * Returns a view of these groups that reports the progress of each operation that it starts or follows. The calling
      * thread runs the listener once the operation is recorded, and then after each change. If the listener throws, the
      * call ends with that exception, and the operation continues.
-     *
-     * @since 0.3
      */
     Groups withProgress(Consumer<Fleet.Operation> listener);
 }

@@ -6,7 +6,6 @@ package dev.pando;
  * about the command.
  *
  * @apiNote Application API.
- * @since 0.7
  */
 public final class HandlerFailedException extends CommandRejectedException {
     private static final long serialVersionUID = 1L;

@@ -21,7 +21,6 @@ import java.util.function.Consumer;
  * the host or of any of its members throws {@link IllegalStateException}.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public interface Host extends AutoCloseable {
     /** Returns the address at which other hosts and clients reach this host and all of its members. */
@@ -128,16 +127,10 @@ public interface Host extends AutoCloseable {
      * Returns whether the host should receive requests, and a rollout may go on to the next host. A host is not ready
      * if it has stopped or is fenced, or if most of its replicas have failed, have halted, or have restarted and are
      * not confirmed yet. This call sends no request and wakes no idle group, but visits every replica.
-     *
-     * @since 0.6
      */
     Readiness readiness();
 
-    /**
-     * Returns the fleet as this host last saw it; empty if the host is standalone. This call sends no request.
-     *
-     * @since 0.3
-     */
+    /** Returns the fleet as this host last saw it; empty if the host is standalone. This call sends no request. */
     Optional<Fleet> fleet();
 
     /**

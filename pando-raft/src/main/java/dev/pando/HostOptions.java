@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * modified copy, and rejects an invalid value immediately.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class HostOptions {
     private static final int MAX_THREADS = 1_024;
@@ -92,7 +91,6 @@ public final class HostOptions {
      * over zones. Default: empty, which counts as one zone.
      *
      * @param name up to 64 ASCII letters, digits and characters of {@code ._/:-}
-     * @since 0.3
      */
     public HostOptions zone(String name) {
         if (!ZONE.matcher(Objects.requireNonNull(name, "name")).matches()) {
@@ -107,7 +105,6 @@ public final class HostOptions {
      * hosts are standalone, they form one. To start several hosts alike, use {@link RaftOptions#peers} instead.
      *
      * @param via each as {@code host:port} or a comma-separated list of them
-     * @since 0.3
      */
     public HostOptions join(String... via) {
         return with(new FleetSettings(fleet.zone, PeerList.normalize(List.of(via)), fleet.replaceAfter));
@@ -117,8 +114,6 @@ public final class HostOptions {
      * Rebuilds the replicas of a host on other hosts once it has been down for this long, two groups at a time. Nothing
      * moves while several hosts, and at least a third of all, are down. The controller's setting counts, so give all
      * hosts the same. Default: never.
-     *
-     * @since 0.3
      */
     public HostOptions replaceAfter(Duration downtime) {
         if (Objects.requireNonNull(downtime, "downtime").isNegative() || downtime.isZero()) {

@@ -16,7 +16,6 @@ import java.util.List;
  * @param recovery what the host and its fleet keep stopped or have lost; since 0.4
  * @param access the host's access policy; since 0.4
  * @apiNote Application API.
- * @since 0.2
  */
 public record HostStatus(
         Replicas replicas,
@@ -46,7 +45,6 @@ public record HostStatus(
      * @param trashedReplicas the replicas in this host's trash
      * @param trashBytes the size of those replicas
      * @param hasConflict whether the host has the alarm {@link Trouble.Kind#RECOVERY_CONFLICT}; since 0.5
-     * @since 0.4
      */
     public record RecoveryState(
             boolean isFenced,

@@ -7,7 +7,6 @@ package dev.pando;
  * @param state whether the replica runs
  * @param problem why the replica has failed or is fenced, and what to do; otherwise empty
  * @apiNote Application API.
- * @since 0.2
  */
 public record HostedGroup(String name, State state, String problem) {
     /** Whether a replica runs. */

@@ -4,7 +4,6 @@ package dev.pando;
  * The thread was interrupted while waiting, and its interrupt status stays set. Nothing was lost; retrying is safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class InterruptedOperationException extends RaftException {
     private static final long serialVersionUID = 1L;

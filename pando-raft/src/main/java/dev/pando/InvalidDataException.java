@@ -4,7 +4,6 @@ package dev.pando;
  * The data directory cannot be used as requested, and was not modified. The message gives the problem and the remedy.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class InvalidDataException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -5,7 +5,6 @@ package dev.pando;
  * is safe, unless the message says that the member has left again and its directory must be emptied.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class JoinException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -8,6 +8,5 @@ package dev.pando;
  *     An application that applies a raw log itself must still reach it: see {@link Sync#await(long)}
  * @see Member#onLeadership
  * @apiNote Application API.
- * @since 0.4
  */
 public record Leadership(long term, long index) {}

@@ -9,7 +9,6 @@ import java.util.Optional;
  * {@link #close}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Listener extends Iterable<Entry>, AutoCloseable {
 

@@ -17,7 +17,6 @@ import java.util.function.Supplier;
  * that do not wait for each other.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Log {
 
@@ -93,7 +92,6 @@ public interface Log {
      * @param factory creates a new, empty state each time that the projection starts or starts over
      * @throws IllegalStateException if this member has state machines, retention limits or an open projection
      * @throws ClosedException if the member is closed
-     * @since 0.5
      */
     <S extends Projection.State> Projection<S> project(Supplier<? extends S> factory);
 

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
  * not wait for each other.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Machine<C, R> extends Queries<C, R> {
 
@@ -51,8 +50,6 @@ public interface Machine<C, R> extends Queries<C, R> {
      * for the steps of a waiting call, which can neither block nor fail because of other traffic. All such handles of a
      * client or member share a reserve for thousands of small commands, beyond which they too fail with
      * {@link OverloadedException}.
-     *
-     * @since 0.3
      */
     default Machine<C, R> withReserve() {
         return this;

@@ -8,7 +8,6 @@ import java.util.Set;
  * What the factory of {@link RaftOptions#machineInDirectory} needs to open a state machine.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public interface MachineContext {
 
@@ -26,16 +25,12 @@ public interface MachineContext {
      * Reports corrupt files, with the same effect as if the state machine had thrown the exception. A store calls this
      * method from any thread when it finds corruption in the background, or if the application might catch the
      * exception. The call returns at once.
-     *
-     * @since 0.4
      */
     default void reportCorruption(CorruptStoreException corruption) {}
 
     /**
      * Registers a resource that Pando closes if the factory throws. A base class that opens a store calls this method,
      * because no instance exists to be closed if the constructor of its subclass fails.
-     *
-     * @since 0.4
      */
     default void closeIfFactoryFails(AutoCloseable resource) {}
 
@@ -46,7 +41,6 @@ public interface MachineContext {
      *
      * @return empty unless the factory is running, and has received a checkpoint
      * @throws java.io.UncheckedIOException if the directory cannot be read
-     * @since 0.4
      */
     default Optional<Set<Path>> changesToCheckpoint() {
         return Optional.empty();

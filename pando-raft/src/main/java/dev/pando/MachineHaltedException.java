@@ -12,7 +12,6 @@ package dev.pando;
  * {@linkplain Member#postponeDeadline postponed}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class MachineHaltedException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -15,7 +15,6 @@ import java.util.Objects;
  *     Kinds that start with {@code pando/} belong to Pando's recipes
  * @param version the highest version of the state machine that this code implements; see {@link #withVersion}
  * @apiNote Application API.
- * @since 0.1
  */
 public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results, String kind, int version) {
     private static final int MAX_NAME = 100;
@@ -54,8 +53,6 @@ public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results
      *
      * <p>Once every member supports a version, the cluster activates it at one log index, and rejects older code from
      * then on. The code must still apply earlier entries as it did before: see {@link CommandContext#version}.
-     *
-     * @since 0.4
      */
     public MachineType<C, R> withVersion(int version) {
         return new MachineType<>(name, commands, results, kind, version);

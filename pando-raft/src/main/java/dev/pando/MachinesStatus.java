@@ -12,7 +12,6 @@ import java.util.List;
  * @param details the status of each state machine, sorted by name; empty if the member runs a version that does not
  *     report it
  * @apiNote Application API.
- * @since 0.1
  */
 public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble, List<MachineStatus> details) {
     public MachinesStatus {
@@ -40,7 +39,6 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      *     {@code replace-state} for {@link Member#replaceState}; {@code await-snapshot} while the member rebuilds a
      *     corrupt or replaced state, or waits for disk space to do so; or {@code await-snapshot-or-skip} if the
      *     member had applied a skipped command.
-     * @since 0.2
      */
     public record MachineStatus(
             String name,
@@ -63,7 +61,6 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      * @param active the version that the cluster has committed
      * @param awaited the members that keep the supported version from becoming active: they run older code or are
      *     unreachable. If the supported version is active, the members that hold back the highest version of any member
-     * @since 0.4
      */
     public record Versions(int supported, int active, List<MemberId> awaited) {
         /** The versions of a state machine that declares none. */

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
  * it; the operation itself continues. Subscribers may block: see {@link #onTerm}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Member extends AutoCloseable {
 
@@ -80,15 +79,10 @@ public interface Member extends AutoCloseable {
      *
      * @param index the index of the halt, from {@link Status#machines}
      * @param delay the replicated time from now: 1 ms to 365 days
-     * @since 0.4
      */
     void postponeDeadline(long index, Duration delay);
 
-    /**
-     * Asynchronous form of {@link #postponeDeadline}.
-     *
-     * @since 0.4
-     */
+    /** Asynchronous form of {@link #postponeDeadline}. */
     CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay);
 
     /**
@@ -116,16 +110,10 @@ public interface Member extends AutoCloseable {
      * Like {@link #skip}, but also if a member is unresponsive, or has restarted and cannot tell whether it has applied
      * the command. This may undo a command whose result a caller has. A command that a responsive member is known to
      * have applied is never skipped.
-     *
-     * @since 0.4
      */
     void forceSkip(long index);
 
-    /**
-     * Asynchronous form of {@link #forceSkip}.
-     *
-     * @since 0.4
-     */
+    /** Asynchronous form of {@link #forceSkip}. */
     CompletableFuture<Void> forceSkipAsync(long index);
 
     /**
@@ -139,15 +127,10 @@ public interface Member extends AutoCloseable {
      *     time; no state has changed, but leadership may have moved
      * @throws OutcomeUnknownException if the copy is not confirmed in time, the thread is interrupted (its interrupt
      *     status stays set), or this member is closed. A copy that has begun continues, and retrying is safe
-     * @since 0.5
      */
     void replaceState(MemberId member);
 
-    /**
-     * Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation.
-     *
-     * @since 0.5
-     */
+    /** Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation. */
     CompletableFuture<Void> replaceStateAsync(MemberId member);
 
     /**
@@ -163,15 +146,10 @@ public interface Member extends AutoCloseable {
      * @throws NoLeaderException if no leader is reached in time; nothing has changed
      * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
      *     (its interrupt status stays set), or this member is closed; retry the call
-     * @since 0.5
      */
     void dismissAlarm();
 
-    /**
-     * Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation.
-     *
-     * @since 0.5
-     */
+    /** Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation. */
     CompletableFuture<Void> dismissAlarmAsync();
 
     /**
@@ -183,15 +161,10 @@ public interface Member extends AutoCloseable {
      * @throws NotDoneException if this cluster was not recovered, is a clone, or is a group on hosts
      * @throws OutcomeUnknownException if the request is not confirmed in time, the thread is interrupted (its interrupt
      *     status stays set), or this member is closed; retry the call
-     * @since 0.5
      */
     void giveUpOldCluster();
 
-    /**
-     * Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation.
-     *
-     * @since 0.5
-     */
+    /** Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation. */
     CompletableFuture<Void> giveUpOldClusterAsync();
 
     /**
@@ -243,8 +216,6 @@ public interface Member extends AutoCloseable {
     /**
      * Returns the {@linkplain FileStateMachine#storeMetrics metrics of each store} that reports them, by the name of its
      * state machine.
-     *
-     * @since 0.4
      */
     Map<String, StoreMetrics> storeMetrics();
 
@@ -269,7 +240,6 @@ public interface Member extends AutoCloseable {
      *     running
      * @throws ClosedException if the member is closing, leaving or has stopped
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
-     * @since 0.5
      */
     void awaitReady(Duration timeout);
 
@@ -278,7 +248,6 @@ public interface Member extends AutoCloseable {
      * a value that is not known before the start. This call sends no request.
      *
      * @throws IllegalArgumentException if the attribute exceeds a limit; nothing has changed
-     * @since 0.5
      */
     void setAttribute(String name, String value);
 
@@ -291,7 +260,6 @@ public interface Member extends AutoCloseable {
      * @throws NoLeaderException if no leader responds within {@link RaftOptions#appendTimeout}
      * @throws ClosedException if this member has stopped
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
-     * @since 0.5
      */
     Map<String, String> leaderAttributes();
 
@@ -321,8 +289,6 @@ public interface Member extends AutoCloseable {
      * On a raw log, the member does not wait for listeners: wait until yours has applied {@link Leadership#index}.
      *
      * <p>Like {@link #isLeader}, the value may be stale, so use a lock or election recipe for exclusive work.
-     *
-     * @since 0.4
      */
     Subscription onLeadership(Consumer<Optional<Leadership>> consumer);
 
@@ -351,7 +317,6 @@ public interface Member extends AutoCloseable {
      * @param name names the task's thread and its messages
      * @return a handle that stops the task permanently. Closing it, or this member, waits up to 10 s for the task to end.
      *     The task may close either itself, and then continues with its interrupt status set
-     * @since 0.5
      */
     Subscription whileLeader(String name, LeaderTask task);
 
@@ -514,11 +479,7 @@ public interface Member extends AutoCloseable {
      */
     CompletableFuture<Void> closed();
 
-    /**
-     * The work that {@link #whileLeader} runs.
-     *
-     * @since 0.5
-     */
+    /** The work that {@link #whileLeader} runs. */
     @FunctionalInterface
     interface LeaderTask {
         /** @param term the term that this member leads. It is a fencing token: each later leader has a higher one */

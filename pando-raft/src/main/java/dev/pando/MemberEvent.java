@@ -14,7 +14,6 @@ import java.util.Optional;
  * @param about the member that the event concerns, such as the new leader or an unresponsive member; otherwise empty
  * @param detail a human-readable sentence
  * @apiNote Application API.
- * @since 0.1
  */
 public record MemberEvent(long number, long atMs, Kind kind, long term, Optional<MemberId> about, String detail) {
 

@@ -10,7 +10,6 @@ import java.util.function.Predicate;
  * @param roster the membership
  * @param status the status of the members, including which one is the leader
  * @apiNote Application API.
- * @since 0.1
  */
 public record Members(Roster roster, Status status) {
 

@@ -5,7 +5,6 @@ package dev.pando;
  * A read also fails this way if its member has not applied enough of the log in time. The message then says so.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class NoLeaderException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -4,7 +4,6 @@ package dev.pando;
  * The operation was rejected or abandoned before it took effect. Retrying is safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public sealed class NotDoneException extends RaftException
         permits AccessDeniedException,

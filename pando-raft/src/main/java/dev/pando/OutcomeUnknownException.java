@@ -7,7 +7,6 @@ package dev.pando;
  * operation is idempotent or the retry carries the same {@link ClientSession} sequence number.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class OutcomeUnknownException extends RaftException {
     private static final long serialVersionUID = 1L;

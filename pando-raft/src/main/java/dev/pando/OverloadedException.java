@@ -4,7 +4,6 @@ package dev.pando;
  * Too many operations are pending, so this one was not started. Wait for some to complete, then retry.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class OverloadedException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -47,7 +47,6 @@ import java.util.function.Supplier;
  * members of a single cluster, the first that responds decides, and those of the other kind are ignored.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface PandoClient extends AutoCloseable {
 
@@ -273,7 +272,6 @@ public interface PandoClient extends AutoCloseable {
      * {@code FILE.part}, and gets its name once it is complete and on disk. A failed call deletes that partial file.
      *
      * @throws java.nio.file.FileAlreadyExistsException if the file exists
-     * @since 0.8
      */
     default Backup backup(Path file) throws IOException {
         return NewFile.write(Objects.requireNonNull(file, "file"), this::backup);
@@ -292,7 +290,6 @@ public interface PandoClient extends AutoCloseable {
      *
      * @throws NoLeaderException if no leader responds within 30 s
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
-     * @since 0.5
      */
     Map<String, String> leaderAttributes();
 
@@ -403,16 +400,10 @@ public interface PandoClient extends AutoCloseable {
      * Like {@link Member#postponeDeadline} on the member that this client is connected to, with the exceptions of
      * {@link #skip}. If the deadline at that index is already postponed, the call fails, unless it repeats the same
      * delay within about a minute. Such a retry succeeds and changes nothing.
-     *
-     * @since 0.4
      */
     void postponeDeadline(long index, Duration delay);
 
-    /**
-     * Asynchronous form of {@link #postponeDeadline}.
-     *
-     * @since 0.4
-     */
+    /** Asynchronous form of {@link #postponeDeadline}. */
     CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay);
 
     /**
@@ -434,58 +425,28 @@ public interface PandoClient extends AutoCloseable {
      * Like {@link #skip}, but also if a member is unresponsive, or has restarted and cannot tell whether it has applied
      * the command. This may undo a command whose result a caller has. A command that a responsive member is known to
      * have applied is never skipped.
-     *
-     * @since 0.4
      */
     void forceSkip(long index);
 
-    /**
-     * Asynchronous form of {@link #forceSkip}.
-     *
-     * @since 0.4
-     */
+    /** Asynchronous form of {@link #forceSkip}. */
     CompletableFuture<Void> forceSkipAsync(long index);
 
-    /**
-     * Like {@link Member#replaceState}, with a timeout of 30 s.
-     *
-     * @since 0.5
-     */
+    /** Like {@link Member#replaceState}, with a timeout of 30 s. */
     void replaceState(MemberId member);
 
-    /**
-     * Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation.
-     *
-     * @since 0.5
-     */
+    /** Asynchronous form of {@link #replaceState}. Cancelling the future stops the wait, not the operation. */
     CompletableFuture<Void> replaceStateAsync(MemberId member);
 
-    /**
-     * Like {@link Member#dismissAlarm}, with the conditions of {@link #replaceState}.
-     *
-     * @since 0.5
-     */
+    /** Like {@link Member#dismissAlarm}, with the conditions of {@link #replaceState}. */
     void dismissAlarm();
 
-    /**
-     * Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation.
-     *
-     * @since 0.5
-     */
+    /** Asynchronous form of {@link #dismissAlarm}. Cancelling the future stops the wait, not the operation. */
     CompletableFuture<Void> dismissAlarmAsync();
 
-    /**
-     * Like {@link Member#giveUpOldCluster}.
-     *
-     * @since 0.5
-     */
+    /** Like {@link Member#giveUpOldCluster}. */
     void giveUpOldCluster();
 
-    /**
-     * Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation.
-     *
-     * @since 0.5
-     */
+    /** Asynchronous form of {@link #giveUpOldCluster}. Cancelling the future stops the wait, not the operation. */
     CompletableFuture<Void> giveUpOldClusterAsync();
 
     /**

@@ -10,7 +10,6 @@ import dev.pando.core.membership.MemberId;
  *     another member has taken its address and it has not reported a new one
  * @param isWitness whether the member is a {@linkplain RaftOptions#witness witness}. Since 0.4
  * @apiNote Application API.
- * @since 0.1
  */
 public record Peer(MemberId id, String address, boolean isWitness) {
 

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the application's state
  * @apiNote Application API.
- * @since 0.5
  */
 public interface Projection<S extends Projection.State> extends AutoCloseable {
 

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
  * @param <Q> the type of queries
  * @param <A> the type of their results
  * @apiNote Application API.
- * @since 0.2
  */
 public interface Queries<Q, A> {
 

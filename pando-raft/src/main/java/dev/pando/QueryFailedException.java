@@ -15,7 +15,6 @@ package dev.pando;
  * <p>The original is the cause, if it was thrown in the caller's process.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class QueryFailedException extends NotDoneException {
     private static final long serialVersionUID = 1L;

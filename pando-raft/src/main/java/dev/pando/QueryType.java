@@ -10,7 +10,6 @@ import java.util.Objects;
  * @param <Q> the type of queries
  * @param <A> the type of their results
  * @apiNote Application API.
- * @since 0.2
  */
 public record QueryType<Q, A>(Codec<Q> queries, Codec<A> results) {
     public QueryType {

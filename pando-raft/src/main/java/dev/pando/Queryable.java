@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the type of queries
  * @param <A> the type of their results
  * @apiNote Application API.
- * @since 0.2
  */
 public interface Queryable<Q, A> {
     /** Returns the type that callers pass to {@link Machine#queries}, usually a constant. */

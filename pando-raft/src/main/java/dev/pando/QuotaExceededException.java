@@ -7,7 +7,6 @@ import dev.pando.internal.format.RejectionMarks;
  * data or raise the quota, then retry.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public final class QuotaExceededException extends CommandRejectedException {
     private static final long serialVersionUID = 1L;

@@ -8,7 +8,6 @@ import java.util.List;
  * and {@link RaftOptions#run} for a cluster whose hosts are known in advance.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class Raft {
     private Raft() {}

@@ -5,7 +5,6 @@ package dev.pando;
  * remedy, and {@link #mayHaveTakenEffect()} tells whether the operation may have taken effect despite the failure.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public abstract sealed class RaftException extends RuntimeException
         permits ClosedException,

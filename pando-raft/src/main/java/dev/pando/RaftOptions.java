@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  * timeout of a century or more, such as {@code ChronoUnit.FOREVER.getDuration()}, means no timeout.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class RaftOptions {
     static final RaftOptions DEFAULT = new RaftOptions(new OptionValues());
@@ -225,7 +224,6 @@ public final class RaftOptions {
      * @param backup a new file, which appears only if the import succeeds. The copies are made beside it
      * @throws InvalidDataException if a store rejects its database, finds corruption, or uses none of the files
      * @throws IOException if the backup exists or cannot be written, or a database is unreadable, in use or changing
-     * @since 0.4
      */
     public Backup importDatabases(Map<? extends MachineType<?, ?>, Path> databases, Path backup) throws IOException {
         return importDatabases(databases, backup, 0);
@@ -236,7 +234,6 @@ public final class RaftOptions {
      * refer to that cluster's {@linkplain Entry#timeMs replicated time}, so the new cluster must continue from there.
      *
      * @param timeMs the replicated time at which the new cluster starts, from 0 to 10<sup>15</sup>
-     * @since 0.6
      */
     public Backup importDatabases(Map<? extends MachineType<?, ?>, Path> databases, Path backup, long timeMs)
             throws IOException {
@@ -265,7 +262,6 @@ public final class RaftOptions {
      * @return whether the directory had been refused; if not, nothing has changed
      * @throws IllegalStateException if {@link #dataDir} is not set
      * @throws InvalidDataException if the directory holds no member, is in use or cannot be written
-     * @since 0.5
      */
     public boolean overrideDuplicate() {
         return DuplicateOverride.run(toNodeOptions(this));
@@ -304,8 +300,6 @@ public final class RaftOptions {
      * Makes the member join as a witness: a voter that stores the log and the other members' snapshots, but runs no
      * state machines and serves no application. Two full members and a witness tolerate the loss of any one of them.
      * Set it at every start. A witness cannot bootstrap a cluster, run on a host, be a read replica or have a priority.
-     *
-     * @since 0.4
      */
     public RaftOptions witness() {
         return with(b -> b.witness = true);
@@ -429,7 +423,6 @@ public final class RaftOptions {
      * policy in use.
      *
      * @throws IllegalArgumentException if {@link #insecure} or an {@link Authorizer} is also set
-     * @since 0.4
      */
     public RaftOptions accessFile(Path file) {
         Objects.requireNonNull(file, "file");
@@ -440,7 +433,6 @@ public final class RaftOptions {
      * Like {@link #accessFile(Path)}, but the application decides.
      *
      * @throws IllegalArgumentException if {@link #insecure} or an access file is also set
-     * @since 0.4
      */
     public RaftOptions authorizer(Authorizer authorizer) {
         Objects.requireNonNull(authorizer, "authorizer");
@@ -453,7 +445,6 @@ public final class RaftOptions {
      * only.
      *
      * @throws IllegalArgumentException if an access file or an {@link Authorizer} is also set
-     * @since 0.5
      */
     public RaftOptions allowNoPolicy() {
         return with(b -> b.allowNoPolicy = true);
@@ -570,8 +561,6 @@ public final class RaftOptions {
      * Publishes a fact about this member, such as its URL, for {@link Member#leaderAttributes}. A member has at most 16
      * attributes. A name has 1 to 64 ASCII letters, digits or characters from {@code ._-/}, and a value at most 512 bytes
      * of UTF-8. Every client that may read the status can read them, so publish no secrets.
-     *
-     * @since 0.5
      */
     public RaftOptions attribute(String name, String value) {
         Map<String, String> all = Attributes.with(current.attributes, name, value);
@@ -712,8 +701,6 @@ public final class RaftOptions {
      * short-lived thread runs a failover among three members that exist only on the heap. This happens once per JVM,
      * takes about 0.5 s of CPU time, and uses no files, sockets or application code. For a host, set it in the host's
      * options. Default: off. The CLI always rehearses, and has no option to turn that off.
-     *
-     * @since 0.4
      */
     public RaftOptions rehearseFailover() {
         return with(b -> b.rehearseFailover = true);
@@ -764,29 +751,17 @@ public final class RaftOptions {
         return current.tls;
     }
 
-    /**
-     * Returns the access file, or null if none is set.
-     *
-     * @since 0.4
-     */
+    /** Returns the access file, or null if none is set. */
     public @Nullable Path accessFile() {
         return current.accessFile;
     }
 
-    /**
-     * Returns the authorizer, or null if none is set.
-     *
-     * @since 0.4
-     */
+    /** Returns the authorizer, or null if none is set. */
     public @Nullable Authorizer authorizer() {
         return current.authorizer;
     }
 
-    /**
-     * Returns whether {@link #allowNoPolicy} is set.
-     *
-     * @since 0.5
-     */
+    /** Returns whether {@link #allowNoPolicy} is set. */
     public boolean allowsNoPolicy() {
         return current.allowNoPolicy;
     }
@@ -828,11 +803,7 @@ public final class RaftOptions {
         return current.threadFactory;
     }
 
-    /**
-     * Returns whether {@link #rehearseFailover} is set.
-     *
-     * @since 0.4
-     */
+    /** Returns whether {@link #rehearseFailover} is set. */
     public boolean rehearsesFailover() {
         return current.rehearseFailover;
     }
@@ -841,20 +812,12 @@ public final class RaftOptions {
         return current.readReplica;
     }
 
-    /**
-     * Returns whether {@link #witness} is set.
-     *
-     * @since 0.4
-     */
+    /** Returns whether {@link #witness} is set. */
     public boolean isWitness() {
         return current.witness;
     }
 
-    /**
-     * Returns the values of {@link #attribute}, by name.
-     *
-     * @since 0.5
-     */
+    /** Returns the values of {@link #attribute}, by name. */
     public Map<String, String> attributes() {
         return current.attributes;
     }
@@ -884,11 +847,7 @@ public final class RaftOptions {
         return current.removeSilentAfter;
     }
 
-    /**
-     * Removes the registered state machines, so that an application's other options can start its {@link #witness}.
-     *
-     * @since 0.4
-     */
+    /** Removes the registered state machines, so that an application's other options can start its {@link #witness}. */
     public RaftOptions withoutMachines() {
         return with(b -> b.machines = List.of());
     }

@@ -9,7 +9,6 @@ import java.util.Objects;
  * @param reason a human-readable reason why the member is not ready, or empty if it is ready. It can quote a command or
  *     a row, unlike the {@link #summary}
  * @apiNote Application API.
- * @since 0.2
  */
 public record Readiness(State state, String reason) {
     /** The readiness of a member that can serve. */
@@ -27,8 +26,6 @@ public record Readiness(State state, String reason) {
 
     /**
      * Returns a fixed sentence for a member's state. It quotes no data, so it suits a probe that needs no credential.
-     *
-     * @since 0.8
      */
     public String summary() {
         return switch (state) {
@@ -67,16 +64,12 @@ public record Readiness(State state, String reason) {
         /**
          * A call into a state machine does not return, or its store stalls its writes. This state takes precedence over
          * the previous two, and ends by itself with its cause.
-         *
-         * @since 0.4
          */
         STUCK,
         /**
          * The application's release cannot use the rows of a service's table, or has other settings for dates than its
          * SQLite database. Other members then list this one as stuck. A starting member is also in this state while
          * its release lacks a scheduled command or an outbox with messages.
-         *
-         * @since 0.7
          */
         INCOMPATIBLE
     }

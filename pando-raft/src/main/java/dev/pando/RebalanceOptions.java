@@ -11,7 +11,6 @@ import java.util.stream.Stream;
  * modified copy, and rejects an invalid value immediately.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class RebalanceOptions {
     private static final int MAX_PARALLELISM = 32;

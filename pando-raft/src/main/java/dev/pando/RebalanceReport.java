@@ -9,7 +9,6 @@ import java.util.List;
  * @param warnings a sentence for each group that was left as it is because of its trouble, for each host that was
  *     passed over, and for each drained host that is unknown
  * @apiNote Application API.
- * @since 0.2
  */
 public record RebalanceReport(List<Step> steps, List<String> warnings) {
     public RebalanceReport {

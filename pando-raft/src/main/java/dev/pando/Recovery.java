@@ -20,7 +20,6 @@ import java.util.Optional;
  * that case both clusters keep running, and raise {@linkplain Alarm.Kind#RECOVERY_CONFLICT an alarm}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Recovery extends AutoCloseable {
     /** Returns the id of the member that owns the data. */
@@ -42,39 +41,27 @@ public interface Recovery extends AutoCloseable {
      * Returns whether the data belongs to a {@linkplain RaftOptions#witness witness}. {@link #run} needs no state
      * machines, and turns the directory into that of a full member: resume it with the application's options. Writes
      * that only the full members had stored are lost, even if they were acknowledged.
-     *
-     * @since 0.4
      */
     boolean isWitness();
 
-    /**
-     * Returns the members that the recovery gives up: all others in this member's latest configuration.
-     *
-     * @since 0.4
-     */
+    /** Returns the members that the recovery gives up: all others in this member's latest configuration. */
     List<Peer> givenUp();
 
     /**
      * Returns the cluster to which this member's cluster has given way after an earlier recovery, if any. That cluster
      * may have newer data, which this recovery gives up. Stop its members first.
-     *
-     * @since 0.4
      */
     Optional<ClusterId> displacedBy();
 
     /**
      * Returns the names of the state machines whose results on this member have diverged from those of the other
      * members, and whose state has not been replaced since. Prefer the data of a member that has none.
-     *
-     * @since 0.4
      */
     List<String> divergedMachines();
 
     /**
      * Allows {@link #run} to make the state of the {@link #divergedMachines} that of the new cluster. That state may
      * contradict results that the old cluster has returned.
-     *
-     * @since 0.4
      */
     void acceptDivergedState();
 
@@ -84,7 +71,6 @@ public interface Recovery extends AutoCloseable {
      * same declaration later.
      *
      * @throws IllegalStateException if {@link #makeClone} has been called
-     * @since 0.5
      */
     void giveUpOldCluster();
 
@@ -93,15 +79,12 @@ public interface Recovery extends AutoCloseable {
      * clone never contacts the old addresses, and neither cluster stops the other.
      *
      * @throws IllegalStateException if {@link #giveUpOldCluster} has been called
-     * @since 0.5
      */
     void makeClone();
 
     /**
      * Makes {@link #run} keep no copy of the data, for a disk that has no space for one. The recovery loses no data,
      * but the member can then never return to its old cluster.
-     *
-     * @since 0.5
      */
     void skipCopy();
 
@@ -112,7 +95,6 @@ public interface Recovery extends AutoCloseable {
      *
      * @param indexes the least number of indexes to skip, up to 10<sup>15</sup>; 0 makes no request
      * @throws IllegalArgumentException if the number is out of range
-     * @since 0.6
      */
     void advanceIndexBy(long indexes);
 

@@ -9,7 +9,6 @@ import java.util.function.Supplier;
  *
  * @param factory creates the state machine in its initial state
  * @apiNote Application API.
- * @since 0.1
  */
 public record RegisteredMachine<C, R>(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
     public RegisteredMachine {
@@ -17,11 +16,7 @@ public record RegisteredMachine<C, R>(MachineType<C, R> type, Supplier<? extends
         Objects.requireNonNull(factory, "factory");
     }
 
-    /**
-     * Returns whether the state machine was registered with {@link RaftOptions#machineInDirectory}.
-     *
-     * @since 0.4
-     */
+    /** Returns whether the state machine was registered with {@link RaftOptions#machineInDirectory}. */
     public boolean hasDirectory() {
         return factory instanceof DirectoryFactory;
     }

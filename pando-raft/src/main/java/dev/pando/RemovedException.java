@@ -4,7 +4,6 @@ package dev.pando;
  * A committed membership change removed this member from its cluster. Its data cannot be reused; join as a new member.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class RemovedException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -8,7 +8,6 @@ import java.util.Optional;
  * which continue indefinitely. On a member, {@link Log#project} does this for you.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Replay extends AutoCloseable {
 

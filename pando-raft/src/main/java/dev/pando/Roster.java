@@ -15,7 +15,6 @@ import java.util.stream.Stream;
  * @param learners the members that receive the log and are not voters yet
  * @param replicas the read replicas, which receive the log and remain non-voting
  * @apiNote Application API.
- * @since 0.1
  */
 public record Roster(long index, List<Peer> voters, List<Peer> learners, List<Peer> replicas) {
     public Roster {
@@ -27,8 +26,6 @@ public record Roster(long index, List<Peer> voters, List<Peer> learners, List<Pe
     /**
      * Returns the {@linkplain RaftOptions#witness witnesses}. Each is also in the list for its role, normally
      * {@link #voters}.
-     *
-     * @since 0.4
      */
     public List<Peer> witnesses() {
         return Stream.of(voters, learners, replicas)

@@ -8,7 +8,6 @@ import java.util.Iterator;
  * if a newer snapshot is taken. Not thread-safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Snapshot extends Iterable<byte[]>, AutoCloseable {
 

@@ -5,7 +5,6 @@ package dev.pando;
  * read it. The request had no effect. Read the current roster and request the changes that are still needed.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class StaleRosterException extends NotDoneException {
     private static final long serialVersionUID = 1L;

@@ -4,7 +4,6 @@ package dev.pando;
  * The member could not be started. The message gives the reason and the remedy.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class StartException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -25,7 +25,6 @@ import java.util.OptionalLong;
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
  * @apiNote Application API.
- * @since 0.1
  */
 public interface StateMachine<C, R> {
     /** The value of {@link #nextDeadlineMs} when no timer is set. */
@@ -77,7 +76,6 @@ public interface StateMachine<C, R> {
      *
      * @return empty (the default) to allow interrupts unless the state machine is registered with
      *     {@link RaftOptions#machineInDirectory}
-     * @since 0.5
      */
     default Optional<Boolean> mayInterruptQueries() {
         return Optional.empty();
@@ -110,8 +108,6 @@ public interface StateMachine<C, R> {
      * The leader submits that of a member that has left or was removed. A member that has restarted submits the commands
      * of the sessions that have ended, which include those of its earlier runs. A command may be submitted several times
      * or never, so it must only speed up a cleanup. Must not modify the state.
-     *
-     * @since 0.4
      */
     default Map<Long, C> commandsIfSessionsEnded() {
         return Map.of();
@@ -129,8 +125,6 @@ public interface StateMachine<C, R> {
      * Returns why the state machine's store is stopping or heavily throttling its writes, or empty (the default). If a
      * stall lasts, the member becomes unhealthy and gives up leadership. It is called after each batch of commands, and
      * periodically during a stall, so it must be fast. Unlike the state, the result may differ between members.
-     *
-     * @since 0.4
      */
     default Optional<String> writeStall() {
         return Optional.empty();
@@ -150,8 +144,6 @@ public interface StateMachine<C, R> {
      * Returns the {@linkplain MachineType#withVersion version} at which the state must be converted next, or empty (the
      * default). Once that version is active, {@link #onDeadline} is due at once, so the conversion need not wait for a
      * command. This method is called like {@link #nextDeadlineMs}.
-     *
-     * @since 0.5
      */
     default OptionalInt nextMigration() {
         return OptionalInt.empty();
@@ -163,8 +155,6 @@ public interface StateMachine<C, R> {
      *
      * <p>The leader records the checksum in the log before the first command of each version. A member with another
      * checksum halts there, so an edited migration cannot change what those commands did.
-     *
-     * @since 0.6
      */
     default OptionalLong migrationChecksum() {
         return OptionalLong.empty();

@@ -41,7 +41,6 @@ import java.util.Optional;
  * @param failures the reporting member's ongoing failures. A leader adds those that its followers have recently
  *     reported; since 0.6
  * @apiNote Application API.
- * @since 0.1
  */
 public record Status(
         ClusterId cluster,
@@ -108,7 +107,6 @@ public record Status(
      * @param kind the work that has failed. A member has at most one failure of each kind
      * @param member the member on which it has failed
      * @param message a human-readable description, with the latest cause
-     * @since 0.6
      */
     public record Failure(Kind kind, MemberId member, String message) {
 
@@ -129,24 +127,18 @@ public record Status(
             /**
              * A transactional service's handler has exceeded its timeout, and its abandoned thread still runs. The
              * message names the handler, and shows its stack. Ends when all such threads have.
-             *
-             * @since 0.7
              */
             HANDLER,
 
             /**
              * A transactional service cannot reproduce the leader's result on this member. Unlike the other kinds, this
              * one halts the service until the member has copied a checkpoint.
-             *
-             * @since 0.7
              */
             MISMATCH,
 
             /**
              * The leader has failed to deliver a message from a service's outbox, or a delivery hangs. Ends once all
              * failed ones are delivered or dropped.
-             *
-             * @since 0.7
              */
             OUTBOX;
 

@@ -5,7 +5,6 @@ package dev.pando;
  * Unacknowledged appends may or may not be durable. Fix the disk, then resume the member.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class StorageFailedException extends RaftException {
     private static final long serialVersionUID = 1L;

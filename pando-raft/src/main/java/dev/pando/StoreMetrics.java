@@ -13,7 +13,6 @@ package dev.pando;
  * @param backgroundErrors the flushes and compactions that have failed since the store was opened
  * @param isStalled whether the store delays or stops writes
  * @apiNote Application API.
- * @since 0.4
  */
 public record StoreMetrics(
         long diskBytes,

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
  * it has not reached fails with {@link ClosedException}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Sync {
 

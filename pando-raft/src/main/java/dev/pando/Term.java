@@ -8,6 +8,5 @@ import java.util.Optional;
  * @param number the term number, which increases with each election
  * @param leader the leader, or empty if there is none or it is unknown
  * @apiNote Application API.
- * @since 0.1
  */
 public record Term(long number, Optional<Peer> leader) {}

@@ -19,7 +19,6 @@ import java.util.Optional;
  * @param remedies alternatives, the least destructive first. Apply the first one whose condition holds, and then list
  *     the groups again. Empty if the trouble ends by itself, or together with another trouble of the listing
  * @apiNote Application API.
- * @since 0.4
  */
 public record Trouble(
         Kind kind, String group, Optional<ClusterId> cluster, String host, String description, List<Remedy> remedies) {

@@ -7,7 +7,6 @@ package dev.pando;
  * @param quotaBytes the size beyond which the state may not grow, or {@link #UNLIMITED}
  * @param isDefaultQuota false if the quota was set explicitly
  * @apiNote Application API.
- * @since 0.3
  */
 public record Usage(long bytes, long quotaBytes, boolean isDefaultQuota) {
     /** The quota that sets no limit. */

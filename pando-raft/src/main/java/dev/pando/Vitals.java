@@ -16,7 +16,6 @@ package dev.pando;
  * @param partlyComparedMachines the number of state machines whose results cannot be compared in full with another
  *     member's, as during an upgrade that adds a JSON field. A divergence may go undetected meanwhile. Since 0.4
  * @apiNote Application API.
- * @since 0.1
  */
 public record Vitals(
         long uptimeMs,

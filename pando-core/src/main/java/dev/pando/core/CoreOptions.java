@@ -14,10 +14,7 @@ package dev.pando.core;
  * @param cacheBytes the record bytes kept in memory for slightly lagging followers. Only a small part is used for
  *     entries that all followers have. Entries that are not yet durable or committed are kept regardless
  * @param preVote whether to run a pre-vote before each election (§9.6); always on in production
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record CoreOptions(
         int tickMs,
         int electionTicks,

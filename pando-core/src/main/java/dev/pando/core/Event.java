@@ -13,20 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An input to the {@link RaftCore}.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** An input to the {@link RaftCore}. */
 public sealed interface Event {
 
-    /**
-     * One tick has elapsed.
-     *
-     * @hidden
-     */
+    /** One tick has elapsed. */
     record Tick() implements Event {}
 
     /**
@@ -36,7 +26,6 @@ public sealed interface Event {
      * @param ticks the whole ticks that have elapsed since the last one
      * @param silentTicks for the members that were known to be alive meanwhile, the ticks since that was last known. A
      *     false report is safe: it confirms no read, extends no lease and can only delay an election
-     * @hidden
      */
     record Woke(long ticks, Map<MemberId, Integer> silentTicks) implements Event {
         /** Returns for how many ticks a member has been unresponsive, given the count at the last tick. */
@@ -45,11 +34,7 @@ public sealed interface Event {
         }
     }
 
-    /**
-     * A message arrived on a connection whose sender was verified.
-     *
-     * @hidden
-     */
+    /** A message arrived on a connection whose sender was verified. */
     record Received(Message message) implements Event {}
 
     /**
@@ -57,7 +42,6 @@ public sealed interface Event {
      * {@link Outcome.Refused}.
      *
      * @param requestId chosen by the caller and returned in the outcome
-     * @hidden
      */
     record Propose(long requestId, Proposal proposal) implements Event {}
 
@@ -68,7 +52,6 @@ public sealed interface Event {
      * @param hardState the last term and vote written
      * @param lastIndex the last entry written, or the last one covered by a {@link Ready.Persist#restart}; 0 if none
      * @param lastTerm that entry's term. If the entry has since been replaced, it does not count as durable
-     * @hidden
      */
     record Persisted(HardState hardState, long lastIndex, long lastTerm) implements Event {}
 
@@ -77,7 +60,6 @@ public sealed interface Event {
      * disk is full. This event implies nothing about the log.
      *
      * @param hardState the last term and vote requested
-     * @hidden
      */
     record Voted(HardState hardState) implements Event {}
 
@@ -85,7 +67,6 @@ public sealed interface Event {
      * The entries requested by a {@link Ready.Load} were read.
      *
      * @param entries the entries from the requested index on; empty only if they could not be read
-     * @hidden
      */
     record Loaded(MemberId follower, long fromIndex, List<LogEntry> entries) implements Event {}
 
@@ -93,7 +74,6 @@ public sealed interface Event {
      * A prefix of the log was deleted because a durable snapshot covers it.
      *
      * @param baseIndex the index before the first entry that is still stored
-     * @hidden
      */
     record Compacted(long baseIndex) implements Event {}
 
@@ -101,8 +81,6 @@ public sealed interface Event {
      * A snapshot requested by a {@link Ready.Fetch} is complete and durable, but not yet installed. If the log lacks
      * its last entry, it replaces the log through {@link Ready.Persist#restart}. Otherwise it at most advances the
      * commit index.
-     *
-     * @hidden
      */
     record SnapshotFetched(SnapshotPoint point) implements Event {}
 
@@ -110,7 +88,6 @@ public sealed interface Event {
      * Requests a read index (§6.4). Answered by {@link Outcome.ReadIndex} or {@link Outcome.Refused}.
      *
      * @param takesLease whether the caller may take a lease from the answer: see {@link RaftCore#mayHoldLease}
-     * @hidden
      */
     record Read(long requestId, boolean takesLease) implements Event {
         /** Creates a request from whose answer the caller may take a lease. */
@@ -125,22 +102,15 @@ public sealed interface Event {
      *
      * @param initial a configuration of voters that includes this member. If it has others, none of them may have
      *     stored or bootstrapped anything, and this member must never bootstrap again, even after a crash
-     * @hidden
      */
     record Found(long requestId, Configuration initial) implements Event {}
 
-    /**
-     * Changes the membership (§4.1 to §4.3). Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
-     *
-     * @hidden
-     */
+    /** Changes the membership (§4.1 to §4.3). Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}. */
     record Reconfigure(long requestId, Reconfiguration reconfiguration) implements Event {}
 
     /**
      * Records a member's new address. The caller must have verified that the member responds there, or that another
      * member has taken its old address. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
-     *
-     * @hidden
      */
     record Readdress(long requestId, Server moved) implements Event {}
 
@@ -151,7 +121,6 @@ public sealed interface Event {
      * @param knownBy the other members known to support that level
      * @param machines the catalog of state machines from the new level on
      * @param allowsUnresponsive whether a member of {@code knownBy} may be down
-     * @hidden
      */
     record RaiseLevel(
             long requestId, int level, Set<MemberId> knownBy, List<CatalogEntry> machines, boolean allowsUnresponsive)
@@ -176,7 +145,6 @@ public sealed interface Event {
      * Replaces the catalog of state machines. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      *
      * @param machines the new catalog; one that equals the current catalog succeeds without a change
-     * @hidden
      */
     record SetCatalog(long requestId, List<CatalogEntry> machines) implements Event {
         public SetCatalog {
@@ -189,7 +157,6 @@ public sealed interface Event {
      * transfer succeeds the term changes; if it fails the leader accepts proposals again after an election timeout.
      *
      * @param target the new leader, or null for the most up-to-date voter
-     * @hidden
      */
     record Transfer(long requestId, @Nullable MemberId target) implements Event {}
 
@@ -199,8 +166,6 @@ public sealed interface Event {
      *
      * @param promotable the learners that may be promoted once their logs have caught up
      * @param unhealthy the members to choose as a successor only if no other voter responds
-     * @hidden
-     * @since 0.3
      */
     record HealthChanged(Set<MemberId> promotable, Set<MemberId> unhealthy) implements Event {
         public HealthChanged {
@@ -209,26 +174,18 @@ public sealed interface Event {
         }
     }
 
-    /**
-     * A message to a member could not be delivered, or its connection broke. Messages in flight may be lost.
-     *
-     * @hidden
-     */
+    /** A message to a member could not be delivered, or its connection broke. Messages in flight may be lost. */
     record Unreachable(MemberId member) implements Event {}
 
     /**
      * All connections to a member have closed, and a new attempt has failed, so its process has probably ended. If it is
      * the leader, an election may start early. A false report is safe.
-     *
-     * @hidden
      */
     record SuspectedDown(MemberId member) implements Event {}
 
     /**
      * Since the last tick, data has crossed a slow link between this member and another, although no message may be
      * complete yet. This shows that the other member is alive. It confirms no read and extends no lease.
-     *
-     * @hidden
      */
     record InTransit(MemberId member) implements Event {}
 }

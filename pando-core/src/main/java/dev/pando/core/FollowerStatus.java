@@ -10,17 +10,10 @@ import dev.pando.core.membership.MemberId;
  * @param matchIndex the index up to which its log is durable and matches the leader's; meaningless until it responds
  * @param hasAnswered whether it has responded in this leader's term
  * @param silentTicks ticks since its last response, or since the leader was elected or the member was added
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record FollowerStatus(MemberId member, State state, long matchIndex, boolean hasAnswered, int silentTicks) {
 
-    /**
-     * The replication mode of a follower.
-     *
-     * @hidden
-     */
+    /** The replication mode of a follower. */
     public enum State {
         /** The leader sends one request at a time until it finds where the logs match. */
         PROBE,

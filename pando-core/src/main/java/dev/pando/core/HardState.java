@@ -8,10 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the latest term that the member has seen; never decreases
  * @param vote the candidate it voted for in that term, or null; once cast, never changes within the term
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record HardState(long term, @Nullable MemberId vote) {
     /** The state before the first election. */
     public static final HardState INITIAL = new HardState(0, null);

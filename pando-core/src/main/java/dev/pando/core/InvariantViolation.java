@@ -3,11 +3,7 @@ package dev.pando.core;
 /**
  * Thrown when a Raft invariant is broken, because of a bug in this member or a peer, or bad data from storage. The
  * message describes the state. The member must stop, and its state must not be used again.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -3,28 +3,14 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The core's response to a request, such as a proposal or a read: an {@link Event} that carries a request id.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** The core's response to a request, such as a proposal or a read: an {@link Event} that carries a request id. */
 public sealed interface Outcome {
     long requestId();
 
-    /**
-     * The entries were appended to the leader's log from {@code firstIndex} on. They may still be overwritten.
-     *
-     * @hidden
-     */
+    /** The entries were appended to the leader's log from {@code firstIndex} on. They may still be overwritten. */
     record Proposed(long requestId, long firstIndex, long term) implements Outcome {}
 
-    /**
-     * A read is linearizable on any member that has applied the log up to {@code index} (§6.4).
-     *
-     * @hidden
-     */
+    /** A read is linearizable on any member that has applied the log up to {@code index} (§6.4). */
     record ReadIndex(long requestId, long index) implements Outcome {}
 
     /**
@@ -33,15 +19,10 @@ public sealed interface Outcome {
      * existing configuration; if that entry was compacted, {@code term} is the term of the log's base.
      *
      * @param isJoint whether the entry at {@code index} is C_old,new; the leader appends C_new automatically (§4.3)
-     * @hidden
      */
     record Reconfiguring(long requestId, long index, long term, boolean isJoint) implements Outcome {}
 
-    /**
-     * The transfer has begun.
-     *
-     * @hidden
-     */
+    /** The transfer has begun. */
     record Transferring(long requestId, MemberId target) implements Outcome {}
 
     /**
@@ -49,15 +30,10 @@ public sealed interface Outcome {
      *
      * @param leader the current leader, if known
      * @param detail a human-readable explanation
-     * @hidden
      */
     record Refused(long requestId, Reason reason, @Nullable MemberId leader, String detail) implements Outcome {}
 
-    /**
-     * Why a request was rejected.
-     *
-     * @hidden
-     */
+    /** Why a request was rejected. */
     enum Reason {
         /** This member is not the leader. */
         NOT_LEADER,

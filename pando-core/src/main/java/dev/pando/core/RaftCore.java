@@ -27,11 +27,7 @@ import org.jspecify.annotations.Nullable;
  * further events. After an {@link InvariantViolation} the core must not be used again.
  *
  * <p>This class only dispatches each event to the class that implements its part of the protocol.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class RaftCore {
     private static final int MAX_TERM_GAP = 1 << 20;
 

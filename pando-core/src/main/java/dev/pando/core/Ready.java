@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param loads entries to read from disk for followers that are far behind
  * @param fetches the snapshot that this member needs, if any
  * @param outcomes results of requests
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Ready(
         @Nullable Persist persist,
         List<Message> messages,
@@ -42,7 +39,6 @@ public record Ready(
      * @param truncateFrom the index from which existing entries are removed first; 0 for none
      * @param entries contiguous entries to append
      * @param commitIndex an index known to be committed, stored as a hint for the next start
-     * @hidden
      */
     public record Persist(
             @Nullable HardState hardState,
@@ -63,7 +59,6 @@ public record Ready(
      * @param follower the follower that needs them
      * @param fromIndex the first index to read
      * @param maxBytes the most record bytes to read; a larger first entry is still read
-     * @hidden
      */
     public record Load(MemberId follower, long fromIndex, int maxBytes) {}
 
@@ -73,7 +68,6 @@ public record Ready(
      *
      * @param minIndex the lowest index that the snapshot must cover
      * @param source a member that may have such a snapshot; if it does not, the leader does
-     * @hidden
      */
     public record Fetch(long minIndex, MemberId source) {}
 }

@@ -1,12 +1,6 @@
 package dev.pando.core;
 
-/**
- * A member's current Raft role (§3.3), including learners and pre-vote.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** A member's current Raft role (§3.3), including learners and pre-vote. */
 public enum Role {
     /** Receives entries and votes. Also the role of a member that is in no configuration. */
     FOLLOWER,

@@ -12,10 +12,7 @@ import java.util.List;
  * @param timeMs the time that the leader stamped on that entry, which is the same on every member
  * @param configuration the latest configuration at or before that index; committed, and possibly joint
  * @param removed the members removed up to that index, sorted
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record SnapshotPoint(long index, long term, long timeMs, ConfigurationAt configuration, List<MemberId> removed) {
 
     /** No snapshot: the log begins with entry 1. */

@@ -14,10 +14,7 @@ import java.util.List;
  * @param lastTimeMs the replicated time of the last entry; 0 for an empty log
  * @param configurations in index order, the latest configuration up to the base, if any, and every one after it
  * @param commitIndex an index known to be committed; at least the snapshot's
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record StoredLog(
         SnapshotPoint snapshot,
         long baseIndex,
@@ -51,7 +48,6 @@ public record StoredLog(
      *
      * @param index the index of its entry
      * @param configuration the configuration in effect from that index on
-     * @hidden
      */
     public record ConfigurationAt(long index, Configuration configuration) {
         /** The placeholder before the first configuration entry. */

@@ -6,8 +6,5 @@ package dev.pando.core;
  *
  * @param firstIndex the first index of the range, which ends before the next run or with the log
  * @param term the term of its entries
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record TermRun(long firstIndex, long term) {}

@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * Options for serving a member or a host over HTTP. Immutable: each setter returns a modified copy.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class HttpOptions {
     /** A century. Stands for no timeout, and keeps deadlines in nanoseconds from overflowing. */
@@ -177,17 +176,12 @@ public final class HttpOptions {
      * open streams. While the file is missing or invalid, the server accepts no such token.
      *
      * @throws IllegalArgumentException if the file has no valid token now
-     * @since 0.4
      */
     public HttpOptions tokenFile(Path file) {
         return withTokens(tokens.withFile(Access.FULL, Objects.requireNonNull(file, "file")));
     }
 
-    /**
-     * Like {@link #tokenFile}, for the {@link #readToken}.
-     *
-     * @since 0.4
-     */
+    /** Like {@link #tokenFile}, for the {@link #readToken}. */
     public HttpOptions readTokenFile(Path file) {
         return withTokens(tokens.withFile(Access.READ, Objects.requireNonNull(file, "file")));
     }
@@ -219,11 +213,7 @@ public final class HttpOptions {
         return maps(List.of(served));
     }
 
-    /**
-     * Like {@link #map}, for several maps. A request must then select one with the query parameter {@code map}.
-     *
-     * @since 0.4
-     */
+    /** Like {@link #map}, for several maps. A request must then select one with the query parameter {@code map}. */
     public HttpOptions maps(List<ServedMap> served) {
         List<ServedMap> all = List.copyOf(Objects.requireNonNull(served, "served"));
         if (all.stream().map(ServedMap::name).distinct().count() < all.size()) {
@@ -236,8 +226,6 @@ public final class HttpOptions {
     /**
      * Serves a {@linkplain dev.pando.recipes.ReplicatedLock lock table} at {@code /locks} and {@code /elections}. It must
      * have been registered with the member's options. A host serves it for the groups that have it.
-     *
-     * @since 0.3
      */
     public HttpOptions locks(String name) {
         Objects.requireNonNull(name, "name");
@@ -246,29 +234,19 @@ public final class HttpOptions {
 
     /**
      * Like {@link #locks}, for several tables. A request must then select one with the query parameter {@code locks}.
-     *
-     * @since 0.4
      */
     public HttpOptions lockTables(List<String> names) {
         Objects.requireNonNull(names, "names");
         return with(new ServedRecipes(names, recipes.queues(), recipes.counters(), recipes.services()));
     }
 
-    /**
-     * Like {@link #locks}, for the queues to serve at {@code /queues/NAME}.
-     *
-     * @since 0.3
-     */
+    /** Like {@link #locks}, for the queues to serve at {@code /queues/NAME}. */
     public HttpOptions queues(List<String> names) {
         Objects.requireNonNull(names, "names");
         return with(new ServedRecipes(recipes.locks(), names, recipes.counters(), recipes.services()));
     }
 
-    /**
-     * Like {@link #locks}, for the counters to serve at {@code /counters/NAME}.
-     *
-     * @since 0.3
-     */
+    /** Like {@link #locks}, for the counters to serve at {@code /counters/NAME}. */
     public HttpOptions counters(List<String> names) {
         Objects.requireNonNull(names, "names");
         return with(new ServedRecipes(recipes.locks(), recipes.queues(), names, recipes.services()));
@@ -277,8 +255,6 @@ public final class HttpOptions {
     /**
      * Serves the commands and queries of services at {@code /services/NAME}, and lets an administrator look at their
      * data. Each must have been registered with the member's options. A host serves it for the groups that have it.
-     *
-     * @since 0.6
      */
     public HttpOptions services(Service... services) {
         List<JsonService> all = Stream.of(services)
@@ -315,7 +291,6 @@ public final class HttpOptions {
      *
      * @param connect returns a new client of the hosts, which the server closes. It may block. It is called at the first
      *     request that needs it, and again if it throws
-     * @since 0.3
      */
     public HttpOptions client(Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
@@ -360,7 +335,6 @@ public final class HttpOptions {
      * forwarded. With this declaration it accepts them, so that the proxy alone decides who may call.
      *
      * @param url such as {@code https://admin.example.com/pando/}
-     * @since 0.7
      */
     public HttpOptions publicUrl(String url) {
         return with(origins.withPublicUrl(Objects.requireNonNull(url, "url")));
@@ -371,7 +345,6 @@ public final class HttpOptions {
      * a page needs the same token as any other caller.
      *
      * @param allowed such as {@code https://app.example.com}; there is no wildcard
-     * @since 0.7
      */
     public HttpOptions allowedOrigins(String... allowed) {
         return with(origins.withServiceOrigins(List.of(allowed)));

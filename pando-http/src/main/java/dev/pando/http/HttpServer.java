@@ -63,7 +63,6 @@ import org.slf4j.LoggerFactory;
  * <p>All methods are thread-safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
@@ -169,11 +168,7 @@ public final class HttpServer implements AutoCloseable {
         return options().start(member, listen);
     }
 
-    /**
-     * Starts a server with the default options that also serves services. See {@link HttpOptions#services}.
-     *
-     * @since 0.6
-     */
+    /** Starts a server with the default options that also serves services. See {@link HttpOptions#services}. */
     public static HttpServer start(Member member, String listen, Service... services) {
         return options().services(services).start(member, listen);
     }

@@ -16,7 +16,6 @@ import java.util.Objects;
  * }</pre>
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class ServedMap {
     private final WatchedMap watched;

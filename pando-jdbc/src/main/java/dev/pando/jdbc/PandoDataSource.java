@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * A data source for the URLs of {@link PandoDriver}. It is no pool, but its connections are cheap. Thread-safe.
  *
  * @apiNote Application API.
- * @since 0.7
  */
 public final class PandoDataSource implements DataSource, AutoCloseable {
     private final PandoDriver driver = new PandoDriver();

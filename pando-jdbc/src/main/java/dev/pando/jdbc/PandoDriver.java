@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * {@code docs/guide/jdbc.md} has the limits, and {@code docs/reference/jdbc.md} the options. Thread-safe.
  *
  * @apiNote Application API.
- * @since 0.7
  */
 public final class PandoDriver implements Driver {
     private static final String CANNOT_CONNECT = "08001";

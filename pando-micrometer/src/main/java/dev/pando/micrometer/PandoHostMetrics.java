@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * registry when the host stops. Immutable.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class PandoHostMetrics implements MeterBinder {
     private final Host host;

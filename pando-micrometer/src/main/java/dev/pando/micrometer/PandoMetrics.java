@@ -27,7 +27,6 @@ import java.util.function.ToLongFunction;
  * <p>The meters reference the member weakly, and are removed from the registry when it stops.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class PandoMetrics implements MeterBinder {
     /** The group number of a member that does not run on a host. */

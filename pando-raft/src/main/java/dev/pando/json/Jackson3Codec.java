@@ -17,7 +17,6 @@ import tools.jackson.databind.ObjectWriter;
  *
  * @param <T> a type that the mapper can serialize and deserialize
  * @apiNote Application API.
- * @since 0.2
  */
 public final class Jackson3Codec<T> implements Codec<T> {
     private final String typeName;

@@ -20,7 +20,6 @@ import java.lang.reflect.Type;
  *
  * @param <T> a type that Jackson can serialize and deserialize, such as a record
  * @apiNote Application API.
- * @since 0.1
  */
 public final class JsonCodec<T> implements Codec<T> {
     // This class must load without either Jackson: only the factories that take a mapper may use Jackson's types.
@@ -71,7 +70,6 @@ public final class JsonCodec<T> implements Codec<T> {
      * result is the given mapper, or a copy with what that one lacks.
      *
      * @throws IllegalArgumentException if the mapper cannot both write and read every part of the type
-     * @since 0.5
      */
     @SuppressWarnings("exports") // only callers that have Jackson use this
     public static ObjectMapper mapperFor(Type type, ObjectMapper mapper) {

@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  * access, a leader is deposed at its next renewal, and {@link #trouble} has the cause. This class is thread-safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class Candidacy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);

@@ -6,7 +6,6 @@ package dev.pando.recipes;
  * exception from a call is logged, and the candidacy continues.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface ElectionListener {
     /**

@@ -29,7 +29,6 @@ import java.util.function.Function;
  * member or client is closed, the thread does not hold the lock. This class is thread-safe.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public class FencedLock implements Lock {
     private static final Duration FOREVER = Duration.ofMillis(Deadlines.NEVER);
@@ -53,11 +52,7 @@ public class FencedLock implements Lock {
         this.lease = lease;
     }
 
-    /**
-     * Creates a lock that is interchangeable with another, for a subclass that adds a framework's lock interface.
-     *
-     * @since 0.4
-     */
+    /** Creates a lock that is interchangeable with another, for a subclass that adds a framework's lock interface. */
     protected FencedLock(FencedLock lock) {
         this(Arguments.required(lock, "lock").locks, lock.name, lock.lease);
     }
@@ -65,8 +60,6 @@ public class FencedLock implements Lock {
     /**
      * Returns a view of this lock that acquires it with another lease, of at least 100 ms. A thread may lock through one
      * view and unlock through another. Reentry does not change the lease.
-     *
-     * @since 0.4
      */
     public FencedLock withLease(Duration lease) {
         long leaseMs = Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS);

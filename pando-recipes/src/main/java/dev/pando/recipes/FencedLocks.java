@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * and the last 1,024 that were lost and never unlocked. This class is thread-safe.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public final class FencedLocks implements AutoCloseable {
     private static final int MAX_KNOWN_LOSSES = 1_024;

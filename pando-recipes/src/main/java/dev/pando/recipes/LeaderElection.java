@@ -29,7 +29,6 @@ import java.util.concurrent.Executor;
  * {@link dev.pando.recipes} for exceptions. This class is thread-safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class LeaderElection {
     private final ReplicatedLock locks;

@@ -6,6 +6,5 @@ package dev.pando.recipes;
  * @param acquired whether this attempt acquired the lock
  * @param holder the current holder: the caller if the attempt succeeded, otherwise the existing holder
  * @apiNote Application API.
- * @since 0.1
  */
 public record LockAttempt(boolean acquired, LockHolder holder) {}

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe. Any thread may close the handle.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class LockHandle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LockHandle.class);
@@ -73,8 +72,6 @@ public final class LockHandle implements AutoCloseable {
     /**
      * Returns why the last renewal failed, such as an {@link AccessDeniedException}; empty if it did not fail. A lock
      * can also be lost without a failure: if it was unlocked, or if no response arrived in time.
-     *
-     * @since 0.5
      */
     public Optional<Throwable> renewalFailure() {
         return Optional.ofNullable(trouble);

@@ -14,7 +14,6 @@ import java.io.IOException;
  *     the lock
  * @param expiresAtMs when the lease ends, in replicated time
  * @apiNote Application API.
- * @since 0.1
  */
 public record LockHolder(String owner, long token, long expiresAtMs) {
     static final ExpiringTable.ValueFormat<LockHolder> FORMAT = new ExpiringTable.ValueFormat<>() {

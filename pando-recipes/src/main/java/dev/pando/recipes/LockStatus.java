@@ -13,7 +13,6 @@ import java.util.List;
  * @param waiters the owners of the first of them, in the order in which they will be served. At most 100, and fewer
  *     if their labels are very long
  * @apiNote Application API.
- * @since 0.3
  */
 public record LockStatus(String name, LockHolder holder, int waiting, List<String> waiters) {
     public LockStatus {

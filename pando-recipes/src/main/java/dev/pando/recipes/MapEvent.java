@@ -11,7 +11,6 @@ import java.util.Optional;
  * @param changes at least one change, in the order in which they were applied
  * @param <V> {@link MapValue}, or {@link TypedMap.Value} in a typed view
  * @apiNote Application API.
- * @since 0.2
  */
 public record MapEvent<V>(long version, List<Change<V>> changes) {
     public MapEvent {

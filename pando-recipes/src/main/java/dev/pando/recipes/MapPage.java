@@ -14,7 +14,6 @@ import java.util.function.BiFunction;
  * @param cursor a URL-safe token with which to request the next page, or empty if this page is the last
  * @param <V> {@link MapValue}, or {@link TypedMap.Value} in a typed view
  * @apiNote Application API.
- * @since 0.2
  */
 public record MapPage<V>(SortedMap<String, V> entries, long version, Optional<String> cursor) {
     public MapPage {

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> {@link MapValue}, or {@link TypedMap.Value} in a typed view
  * @apiNote Application API.
- * @since 0.2
  */
 public final class MapSubscription<V> implements AutoCloseable {
     /** How long one query waits. A read follows, which advances the position past the changes of other keys. */

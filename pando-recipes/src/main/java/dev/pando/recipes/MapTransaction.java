@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the values
  * @apiNote Application API.
- * @since 0.2
  */
 public final class MapTransaction<T> {
     private static final int MAX_OPERATIONS = 1_000;

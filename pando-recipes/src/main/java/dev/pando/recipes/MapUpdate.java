@@ -6,6 +6,5 @@ package dev.pando.recipes;
  * @param done whether the update was applied
  * @param version the key's version after the call, whether or not the update was applied; 0 if the key is absent
  * @apiNote Application API.
- * @since 0.1
  */
 public record MapUpdate(boolean done, long version) {}

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * An immutable value of a {@link ReplicatedMap}, with its version and expiry.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class MapValue {
     static final ExpiringTable.ValueFormat<MapValue> FORMAT = new ExpiringTable.ValueFormat<>() {

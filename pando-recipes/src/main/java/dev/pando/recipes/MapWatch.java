@@ -9,7 +9,6 @@ import java.util.Optional;
  * use {@link ReplicatedMap#watchPrefix}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface MapWatch {
 

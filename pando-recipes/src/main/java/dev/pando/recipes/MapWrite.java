@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * In conditions, version 0 means that the key is absent. Instances are immutable.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class MapWrite {
     private final String key;

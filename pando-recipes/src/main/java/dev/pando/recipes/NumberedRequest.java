@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * number's log entry. Once that entry is compacted, a retry fails with {@link dev.pando.OutcomeUnknownException}.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public final class NumberedRequest {
     private static final long NO_TOKEN = 0;
@@ -72,7 +71,6 @@ public final class NumberedRequest {
      * @param token the token that the wait obtained, if any. If the result has another token, unlock this one. Do not
      *     unlock it if the outcome is unknown
      * @return a future of the holder, which is empty if the request did not acquire the lock
-     * @since 0.4
      */
     public CompletableFuture<Optional<LockHolder>> confirmLockAsync(
             String table, String name, String owner, Duration lease, OptionalLong token) {
@@ -93,11 +91,7 @@ public final class NumberedRequest {
         return holder == null ? NO_TOKEN : holder.token();
     }
 
-    /**
-     * Like {@link #confirmLockAsync}, for a wait with {@link ReplicatedQueue#takeAsync(Duration, Duration)}.
-     *
-     * @since 0.4
-     */
+    /** Like {@link #confirmLockAsync}, for a wait with {@link ReplicatedQueue#takeAsync(Duration, Duration)}. */
     public CompletableFuture<Optional<QueueItem>> confirmTakeAsync(String queue, Duration lease, OptionalLong token) {
         required(queue, "queue");
         required(token, "token");

@@ -4,7 +4,6 @@ package dev.pando.recipes;
  * An item taken from a {@link ReplicatedQueue}, or one of its dead letters. Instances are immutable.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class QueueItem {
     private final long id;

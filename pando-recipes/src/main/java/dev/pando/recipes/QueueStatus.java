@@ -13,7 +13,6 @@ import java.io.IOException;
  * @param deadLetters the items that reached the delivery limit
  * @param deliveryLimit see {@link ReplicatedQueue#limitDeliveries}; 0 for none
  * @apiNote Application API.
- * @since 0.3
  */
 public record QueueStatus(long ready, long taken, long delayed, long deadLetters, long deliveryLimit) {
     void write(DataOutput out) throws IOException {

@@ -19,7 +19,6 @@ import java.util.function.Function;
  * {@code admin} on everything for a change, because all state machines share the heap. This class is thread-safe.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public final class Quota {
     private final Machine<?, ?> machine;

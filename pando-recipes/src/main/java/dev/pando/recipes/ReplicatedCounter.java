@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * class is thread-safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class ReplicatedCounter {
     private final Machine<CounterCommand, CounterCommand.Result> machine;

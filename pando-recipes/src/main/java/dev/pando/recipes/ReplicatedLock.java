@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is thread-safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class ReplicatedLock {
     private final Machine<LockCommand, LockCommand.Result> machine;
@@ -128,8 +127,6 @@ public final class ReplicatedLock {
      * Like {@link #acquireAsync}, but nothing renews the lock: the caller {@linkplain #renew renews} and
      * {@linkplain #unlock unlocks} it. This suits a server that waits on behalf of an external caller. The lease begins
      * just before the future completes. Dependent actions must not block.
-     *
-     * @since 0.3
      */
     public CompletableFuture<Optional<LockHolder>> acquireUnmanagedAsync(
             String name, String owner, Duration lease, Duration timeout) {
@@ -247,7 +244,6 @@ public final class ReplicatedLock {
      * @param prefix selects the names that start with it; empty for all
      * @param after null for the first page, and then the name of the previous page's last lock
      * @param limit the most locks to return, from 1 to 10,000
-     * @since 0.3
      */
     public List<LockStatus> list(String prefix, @Nullable String after, int limit) {
         return machine.read(listing(prefix, after, limit)).page();

@@ -37,7 +37,6 @@ import java.util.function.Consumer;
  * process. A listing or watch that falls further behind fails with {@link CompactedException}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class ReplicatedMap {
     private static final long NO_EXPIRY = 0;

@@ -34,7 +34,6 @@ import java.util.function.Supplier;
  * thread-safe.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class ReplicatedQueue {
     private final Machine<QueueCommand, QueueCommand.Result> machine;
@@ -213,8 +212,6 @@ public final class ReplicatedQueue {
     /**
      * Like {@link #giveBackAsync(long)}, for an item that reached no consumer: the delivery does not count. Cancelling
      * the future does not stop it.
-     *
-     * @since 0.3
      */
     public CompletableFuture<Boolean> undoTakeAsync(QueueItem item) {
         return takers.undo(required(item, "item")).thenApply(QueueCommand.Result::done);
@@ -317,11 +314,7 @@ public final class ReplicatedQueue {
                 QueueCommand.Result::number);
     }
 
-    /**
-     * Returns the number of items in each state, using a linearizable read.
-     *
-     * @since 0.3
-     */
+    /** Returns the number of items in each state, using a linearizable read. */
     public QueueStatus status() {
         return statusOf(machine.read(new QueueCommand.Status()));
     }

@@ -27,7 +27,6 @@ import java.util.stream.IntStream;
  * number cannot change, so choose one that exceeds the number of hosts that the map may ever need.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class ShardedMap implements AutoCloseable {
     private final Sharding sharding;

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * call may wait at a time.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class ShardedSubscription implements AutoCloseable {
     private final String prefix;

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <T> the type of the values
  * @apiNote Application API.
- * @since 0.2
  */
 public final class TypedMap<T> {
     private final ReplicatedMap map;

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * none of its writes remain.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public interface RocksBatch extends RocksReader {
 
@@ -23,17 +22,12 @@ public interface RocksBatch extends RocksReader {
      *
      * @param from the lower bound, inclusive; null for none
      * @param to the upper bound, exclusive; null for none
-     * @since 0.4
      */
     default void deleteRange(byte @Nullable [] from, byte @Nullable [] to) {
         scan(from, to).forEach(entry -> delete(entry.getKey()));
     }
 
-    /**
-     * Like {@link #deleteRange}, for the keys that start with a prefix.
-     *
-     * @since 0.4
-     */
+    /** Like {@link #deleteRange}, for the keys that start with a prefix. */
     default void deletePrefix(byte[] prefix) {
         KeyRange range = KeyRange.ofPrefix(prefix);
         deleteRange(range.from, range.to);
@@ -44,7 +38,6 @@ public interface RocksBatch extends RocksReader {
      * constructor stays usable, and is empty. Queries that have already begun still see its keys.
      *
      * @throws IllegalArgumentException if the name is {@code "default"}
-     * @since 0.4
      */
     default void dropFamily(String name) {
         family(Objects.requireNonNull(name, "name")).deleteRange(null, null);

@@ -15,18 +15,13 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalStateException}. A failure of RocksDB is an {@link java.io.UncheckedIOException}.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 public interface RocksReader {
 
     /** Returns the value of a key, or null if it has none. */
     byte @Nullable [] get(byte[] key);
 
-    /**
-     * Returns the values of several keys in their order, with null for each key that has none.
-     *
-     * @since 0.4
-     */
+    /** Returns the values of several keys in their order, with null for each key that has none. */
     default List<byte @Nullable []> multiGet(List<byte[]> keys) {
         List<byte @Nullable []> values = new ArrayList<>();
         Objects.requireNonNull(keys, "keys").forEach(key -> values.add(get(key)));

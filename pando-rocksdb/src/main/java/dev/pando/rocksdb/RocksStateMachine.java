@@ -34,7 +34,6 @@ import org.rocksdb.Options;
  * @param <Q> the type of queries
  * @param <A> the type of their results
  * @apiNote Application API.
- * @since 0.3
  */
 public abstract class RocksStateMachine<C, R, Q, A>
         implements FileStateMachine<C, R>, ConcurrentQueryable<Q, A>, AutoCloseable {

@@ -10,7 +10,6 @@ import java.util.List;
  * {@code Sqlite.agenda}.
  *
  * @apiNote Application API. Only Pando implements this interface.
- * @since 0.7
  */
 public interface Agenda {
     /**

@@ -8,6 +8,5 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type of the command's result; {@code Void} if it has none
  * @apiNote Application API.
- * @since 0.5
  */
 public interface Command<R extends @Nullable Object> {}

@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  * @param <W> the state as the handlers of commands receive it
  * @param <V> the state as the handlers of queries receive it; on the heap, the same type
  * @apiNote Application API.
- * @since 0.5
  */
 public final class Handlers<W, V> {
     private final Service service;
@@ -138,7 +137,6 @@ public final class Handlers<W, V> {
      * @param id identifies the job across releases
      * @throws IllegalArgumentException if the id is invalid or in use, or the command is not declared
      * @throws IllegalStateException unless the service is transactional
-     * @since 0.7
      */
     public Handlers<W, V> every(String id, Duration interval, Command<?> command) {
         requireTransactional("every()");
@@ -152,8 +150,6 @@ public final class Handlers<W, V> {
      * Like {@link #every}, for a job that runs once a day at a local time. If daylight saving skips that time, the job runs
      * as much later as the clocks were set forward. If the time occurs twice, the job runs at the first. After an outage, the
      * job makes up for its last missed run, unless today's run is nearer.
-     *
-     * @since 0.8
      */
     public Handlers<W, V> everyDay(String id, LocalTime time, ZoneId zone, Command<?> command) {
         requireTransactional("everyDay()");
@@ -174,14 +170,12 @@ public final class Handlers<W, V> {
      *
      * @throws IllegalArgumentException if the outbox already has a delivery, or the mapper cannot handle its type
      * @throws IllegalStateException unless the service is transactional
-     * @since 0.7
      */
     public <M> Handlers<W, V> onOutbox(Outbox<M> outbox, Outbox.Delivery<M> delivery) {
         Objects.requireNonNull(delivery, "delivery");
         return onOutbox(outbox, (id, message, attempt) -> delivery.deliver(id, message));
     }
 
-    /** @since 0.8 */
     public <M> Handlers<W, V> onOutbox(Outbox<M> outbox, Outbox.NumberedDelivery<M> delivery) {
         requireTransactional("onOutbox()");
         Objects.requireNonNull(delivery, "delivery");
@@ -209,14 +203,12 @@ public final class Handlers<W, V> {
      * @param table one of the service's {@link Tables}, whose key is an {@code Instant}, or a record that starts with
      *     one
      * @throws IllegalArgumentException if the table is not such a table
-     * @since 0.6
      */
     public <K, T> Handlers<W, V> onDue(Table<K, T> table, VoidHandler<W, Map.Entry<K, T>> handler) {
         Objects.requireNonNull(handler, "handler");
         return onDue(table, (state, row, context) -> handler.handle(state, row));
     }
 
-    /** @since 0.6 */
     public <K, T> Handlers<W, V> onDue(Table<K, T> table, VoidContextHandler<W, Map.Entry<K, T>> handler) {
         Objects.requireNonNull(table, "table");
         Objects.requireNonNull(handler, "handler");
@@ -244,14 +236,12 @@ public final class Handlers<W, V> {
      * @param handler receives the current time, and handles and removes deadlines up to and including that time. If any
      *     remain, it runs again
      * @throws IllegalStateException unless the service is transactional
-     * @since 0.6
      */
     public Handlers<W, V> onDue(Store.Work<V, Optional<Instant>> next, VoidHandler<W, Instant> handler) {
         Objects.requireNonNull(handler, "handler");
         return onDue(next, (state, now, context) -> handler.handle(state, now));
     }
 
-    /** @since 0.6 */
     public Handlers<W, V> onDue(Store.Work<V, Optional<Instant>> next, VoidContextHandler<W, Instant> handler) {
         Objects.requireNonNull(next, "next");
         Objects.requireNonNull(handler, "handler");
@@ -293,7 +283,6 @@ public final class Handlers<W, V> {
      * migrations have no timeout.
      *
      * @throws IllegalStateException unless the service is {@linkplain Service#transactional transactional}
-     * @since 0.6
      */
     public Handlers<W, V> handlerTimeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0) {

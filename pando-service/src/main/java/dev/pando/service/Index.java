@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of the table's values
  *
  * @apiNote Application API.
- * @since 0.7
  */
 public final class Index<K, V> {
     final Table<K, V> table;

@@ -12,7 +12,6 @@ import java.util.UUID;
  * @param <M> the type of messages
  *
  * @apiNote Application API.
- * @since 0.7
  */
 public final class Outbox<M> {
     private static final int DEFAULT_MAX_MESSAGES = 100_000;
@@ -29,11 +28,7 @@ public final class Outbox<M> {
         void deliver(UUID id, M message) throws Exception;
     }
 
-    /**
-     * Like {@link Delivery}, with the number of the attempt.
-     *
-     * @since 0.8
-     */
+    /** Like {@link Delivery}, with the number of the attempt. */
     @FunctionalInterface
     public interface NumberedDelivery<M> {
         /** @param attempt 1 plus the number of earlier attempts that have thrown. A crash may repeat a number */
@@ -69,8 +64,6 @@ public final class Outbox<M> {
     /**
      * Returns a copy in which no message overtakes another. If a delivery throws, later messages wait until a retry
      * succeeds or an operator drops that message.
-     *
-     * @since 0.8
      */
     public Outbox<M> strictlyOrdered() {
         return new Outbox<>(name, type, maxMessages, /* isStrictlyOrdered= */ true);

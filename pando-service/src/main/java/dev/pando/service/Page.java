@@ -9,6 +9,5 @@ import java.util.Optional;
  * @param next the token for the following page; empty on the last page
  *
  * @apiNote Application API.
- * @since 0.7
  */
 public record Page<T>(List<T> items, Optional<String> next) {}

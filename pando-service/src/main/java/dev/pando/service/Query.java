@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type of the query's result
  * @apiNote Application API.
- * @since 0.5
  */
 public interface Query<R extends @Nullable Object> {
     /**

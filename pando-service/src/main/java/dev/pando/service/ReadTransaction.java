@@ -10,7 +10,6 @@ import java.util.Optional;
  * decodes a new copy of the value. A stored row that this release cannot decode throws {@link IllegalStateException}.
  *
  * @apiNote Application API. Only Pando implements this interface.
- * @since 0.6
  */
 public interface ReadTransaction {
     /** Returns the value of a key, or empty if the table has no such row. */
@@ -22,15 +21,9 @@ public interface ReadTransaction {
     /**
      * Returns a scan of a table's rows in the order of an index, and then of their keys. Its bounds and its prefix apply
      * to the index key, and a prefix never matches only a part of a text.
-     *
-     * @since 0.7
      */
     <K, V> Scan<K, V> scan(Index<K, V> index);
 
-    /**
-     * See {@link Agenda#scheduled}.
-     *
-     * @since 0.7
-     */
+    /** See {@link Agenda#scheduled}. */
     List<Agenda.Scheduled> scheduled(String idPrefix, int limit);
 }

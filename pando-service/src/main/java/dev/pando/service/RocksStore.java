@@ -27,7 +27,6 @@ import org.rocksdb.Options;
  * {@code pando-rocksdb}. The column family {@code pando-service} is reserved for the request keys.
  *
  * @apiNote Application API.
- * @since 0.5
  */
 @SuppressWarnings("exports") // only applications that have pando-rocksdb use this class
 public final class RocksStore implements Store<RocksBatch, RocksReader> {

@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * @param <K> the type of keys
  * @param <V> the type of values
  * @apiNote Application API. Only Pando implements this interface.
- * @since 0.6
  */
 public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
     /** Keeps this key and the higher ones. */
@@ -73,18 +72,10 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
     /** Ends the scan after this many rows. */
     Scan<K, V> limit(int rows);
 
-    /**
-     * Keeps the rows whose key and value this release can decode. Only another release can have written the others.
-     *
-     * @since 0.7
-     */
+    /** Keeps the rows whose key and value this release can decode. Only another release can have written the others. */
     Scan<K, V> readable();
 
-    /**
-     * Keeps the rows that {@link #readable} passes over, for {@link #count} or {@link Transaction#removeAll}.
-     *
-     * @since 0.7
-     */
+    /** Keeps the rows that {@link #readable} passes over, for {@link #count} or {@link Transaction#removeAll}. */
     Scan<K, V> unreadable();
 
     /**
@@ -93,17 +84,12 @@ public interface Scan<K, V> extends Iterable<Map.Entry<K, V>> {
      *
      * @param token the {@link Page#next} of the previous page of an equal scan; empty for the first page
      * @throws CommandRejectedException if the size is not positive, or the token does not come from this table or index
-     * @since 0.7
      */
     default Page<V> page(Optional<String> token, int size) {
         return page(token, size, (key, value) -> value);
     }
 
-    /**
-     * Like {@link #page(Optional, int)}, with an item that a function builds from each row.
-     *
-     * @since 0.7
-     */
+    /** Like {@link #page(Optional, int)}, with an item that a function builds from each row. */
     <T> Page<T> page(Optional<String> token, int size, BiFunction<? super K, ? super V, T> item);
 
     /** Returns a stream that reads each row when it is needed. */

@@ -58,7 +58,6 @@ import org.jspecify.annotations.Nullable;
  * repeated name or class, and for a type that cannot be written and read as JSON.
  *
  * @apiNote Application API.
- * @since 0.5
  */
 public final class Service {
     private final Declarations declarations;
@@ -177,7 +176,6 @@ public final class Service {
      *
      * @param store {@link Tables}, or a {@code Sqlite} database
      * @throws IllegalArgumentException if the service's mapper cannot write or read the values of a table
-     * @since 0.6
      */
     public <W, V> Handlers<W, V> transactional(TransactionalStore<W, V> store) {
         Objects.requireNonNull(store, "store");

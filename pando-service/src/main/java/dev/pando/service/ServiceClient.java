@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * future completes on one of Pando's threads, so dependent actions must not block.
  *
  * @apiNote Application API.
- * @since 0.5
  */
 public interface ServiceClient {
     /** Submits a command, and returns its result once a majority has stored it. The command takes effect once. */

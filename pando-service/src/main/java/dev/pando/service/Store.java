@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param <W> what the handler of a command receives to read and write
  * @param <V> what the handler of a query receives to read
  * @apiNote Extension point.
- * @since 0.5
  */
 public interface Store<W, V> extends AutoCloseable {
     /** A function of the state. */
@@ -79,8 +78,6 @@ public interface Store<W, V> extends AutoCloseable {
     /**
      * See {@link FileStateMachine#migrationChecksum}. Unlike {@link #schemaChecksum}, it must not change at a version
      * without a migration.
-     *
-     * @since 0.6
      */
     default OptionalLong migrationChecksum() {
         return OptionalLong.empty();

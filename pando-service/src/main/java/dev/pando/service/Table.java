@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of keys
  * @param <V> the type of values
  * @apiNote Application API.
- * @since 0.6
  */
 public final class Table<K, V> {
     private final String name;
@@ -67,7 +66,6 @@ public final class Table<K, V> {
      * @param key returns a value's index key, or null to leave its row out. It must depend only on that value.
      *     Every member calls it for each row when it starts, and for each row that is written
      * @throws IllegalArgumentException if the name or the type is not allowed
-     * @since 0.7
      */
     @SuppressWarnings("unchecked") // the function returns only keys of that type
     public <I> Index<K, V> index(String name, Class<I> keyType, Function<? super V, ? extends @Nullable I> key) {

@@ -35,7 +35,6 @@ import java.util.Set;
  * <p>A release may add tables. The rows of a table that a release does not declare are kept.
  *
  * @apiNote Application API.
- * @since 0.6
  */
 public final class Tables implements TransactionalStore<Transaction, ReadTransaction> {
     private final List<Table<?, ?>> tables;
@@ -93,7 +92,6 @@ public final class Tables implements TransactionalStore<Transaction, ReadTransac
      * is ready.
      *
      * @throws IllegalArgumentException if an index's table is not among these, or has two indexes of one name
-     * @since 0.7
      */
     public Tables indexes(Index<?, ?>... added) {
         List<Index<?, ?>> all = new ArrayList<>(indexes);

@@ -8,7 +8,6 @@ import java.util.function.UnaryOperator;
  * together when the handler returns, and not at all if it throws. Keys and values cannot be null.
  *
  * @apiNote Application API. Only Pando implements this interface.
- * @since 0.6
  */
 public interface Transaction extends ReadTransaction, Agenda {
     /**
@@ -35,10 +34,6 @@ public interface Transaction extends ReadTransaction, Agenda {
     /** Removes the row of a key, and returns whether there was one. */
     <K> boolean remove(Table<K, ?> table, K key);
 
-    /**
-     * Removes the rows of one of this transaction's scans without decoding them, and returns their number.
-     *
-     * @since 0.7
-     */
+    /** Removes the rows of one of this transaction's scans without decoding them, and returns their number. */
     long removeAll(Scan<?, ?> scan);
 }

@@ -7,7 +7,6 @@ package dev.pando.service;
  * @param <W> what the handler of a command receives to read and write
  * @param <V> what the handler of a query receives to read
  * @apiNote Application API.
- * @since 0.6
  */
 public interface TransactionalStore<W, V> {
     /** Returns the internal object with which a member opens the store. Applications have no use for it. */

@@ -49,7 +49,6 @@ import org.jspecify.annotations.Nullable;
  * statements are closed when the handler returns. {@code docs/guide/sqlite.md} has the rules for its SQL.
  *
  * @apiNote Application API.
- * @since 0.5
  */
 public final class Sqlite
         implements TransactionalStore<Connection, Connection>, Function<MachineContext, Store<Connection, Connection>> {
@@ -112,7 +111,6 @@ public final class Sqlite
      * @param folder such as {@code db/migration}, in the layout of Flyway, Prisma, Drizzle or a similar tool
      * @throws IllegalArgumentException if the folder has no migration, or a file whose place or content is unclear,
      *     such as one with a placeholder
-     * @since 0.6
      */
     public static Sqlite migrations(String folder) {
         Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
@@ -158,7 +156,6 @@ public final class Sqlite
      * has, so that a transactional service runs only the later ones. An empty database still receives all migrations.
      *
      * @param migration its path within the folder, such as {@code V7__orders.sql}, or its version if it has no file
-     * @since 0.6
      */
     public Sqlite importedAt(String migration) {
         return new Sqlite(numbered, files, Objects.requireNonNull(migration, "migration"), options, statesForeignKeys);
@@ -168,8 +165,6 @@ public final class Sqlite
      * Turns foreign keys off in the commands and migrations of a transactional service, as they are by default in plain
      * SQLite. Nothing then checks them, and nothing cascades. A release may add or remove this call, which affects only
      * later commands and migrations.
-     *
-     * @since 0.6
      */
     public Sqlite withoutForeignKeys() {
         return new Sqlite(numbered, files, lastImported, options.withForeignKeys(false), true);
@@ -182,7 +177,6 @@ public final class Sqlite
      * runs no handler. {@code docs/reference/sql.md} lists them all.
      *
      * @throws IllegalArgumentException naming each property that is unknown or invalid, or that Pando cannot honour
-     * @since 0.7
      */
     public Sqlite properties(Properties properties) {
         Map<String, String> values = new TreeMap<>();
@@ -194,7 +188,6 @@ public final class Sqlite
      * Like {@link #properties}, for the parameters of a URL. The URL's file is not opened.
      *
      * @param url such as {@code jdbc:sqlite:old.db?date_class=TEXT&foreign_keys=on}
-     * @since 0.7
      */
     public Sqlite propertiesOf(String url) {
         if (!url.strip().regionMatches(true, 0, URL_PREFIX, 0, URL_PREFIX.length())) {
@@ -215,7 +208,6 @@ public final class Sqlite
      *
      * @param factory returns a new instance for each connection, such as {@code Uuid4::new}
      * @throws IllegalArgumentException if the name is already declared, or the factory returns one instance twice
-     * @since 0.7
      */
     public Sqlite function(String name, Supplier<? extends org.sqlite.Function> factory) {
         return with(options.with(options.extensions().withFunction(name, factory, /* isDeterministic= */ false)));
@@ -225,8 +217,6 @@ public final class Sqlite
      * Like {@link #function}, for a function whose result depends only on its arguments. Indexes and generated columns
      * can use it, and its results take no space in the log. Every member calls it, and a member that gets other rows
      * than the leader halts until it has copied a checkpoint.
-     *
-     * @since 0.7
      */
     public Sqlite deterministicFunction(String name, Supplier<? extends org.sqlite.Function> factory) {
         return with(options.with(options.extensions().withFunction(name, factory, /* isDeterministic= */ true)));
@@ -238,7 +228,6 @@ public final class Sqlite
      *
      * @param order called by several threads. If it throws, the statement fails
      * @throws IllegalArgumentException if the name is already declared
-     * @since 0.7
      */
     public Sqlite collation(String name, Comparator<String> order) {
         return with(options.with(options.extensions().withCollation(name, order)));
@@ -252,8 +241,6 @@ public final class Sqlite
      * Returns the data source for SQL libraries. On the thread of a transactional service's handler or migration, its
      * connections belong to that handler, and end with it. Anywhere else, a connection only describes the driver, and
      * rejects all SQL. {@code docs/guide/sql-libraries.md} has each library's settings.
-     *
-     * @since 0.6
      */
     public static DataSource dataSource() {
         return HandlerDataSource.INSTANCE;
@@ -264,7 +251,6 @@ public final class Sqlite
      * effect with the handler's other changes, and count towards {@code changes()}.
      *
      * @param connection the handler's own
-     * @since 0.7
      */
     public static Agenda agenda(Connection connection) {
         return new StoredAgenda(new SqlAgenda(Objects.requireNonNull(connection, "connection")));
@@ -298,11 +284,7 @@ public final class Sqlite
         return SqliteStore.open(context, steps);
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * @since 0.6
-     */
+    /** {@inheritDoc} */
     @Override
     public Object provider() {
         NavigableMap<Integer, DeclaredMigration> all = new TreeMap<>(numbered);

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * one member, and should fail to open while it is open elsewhere.
  *
  * @apiNote Extension point.
- * @since 0.2
  */
 public interface CustomLogStore extends AutoCloseable {
 

@@ -7,7 +7,6 @@ import java.nio.file.Path;
  * Thrown when the data directory is already locked, by this process or another.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public final class DataDirectoryInUseException extends IOException {
     private static final long serialVersionUID = 1L;

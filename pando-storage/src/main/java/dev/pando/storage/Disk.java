@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Implementations must be callable from any thread.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public interface Disk {
     /** The block size for {@link #openBlocks}, in bytes. A power of two. */
@@ -93,7 +92,6 @@ public interface Disk {
      * Atomically and durably moves a directory, in which no file is open, to a path that does not exist.
      *
      * @return false (the default) if this disk cannot move directories, so that the caller must leave it in place
-     * @since 0.4
      */
     default boolean moveDirectory(Path from, Path to) throws IOException {
         return false;

@@ -6,7 +6,6 @@ import java.io.IOException;
  * Thrown when a {@link Disk} has no space for a write. Previously written data is unaffected.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;

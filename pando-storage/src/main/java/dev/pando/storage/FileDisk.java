@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Only Pando's own threads should write and sync; see {@link FileDiskFile} for the effect of interrupts.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public final class FileDisk implements Disk {
 

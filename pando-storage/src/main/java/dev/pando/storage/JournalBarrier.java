@@ -13,7 +13,6 @@ import java.nio.file.Path;
  * all earlier ones. Git's {@code core.fsyncMethod=batch} relies on the same journal; Microsoft does not guarantee it.
  *
  * @apiNote Extension point.
- * @since 0.2
  */
 public final class JournalBarrier {
     /** The name of the empty file. A crash may leave it behind; the next flush of that directory deletes it. */

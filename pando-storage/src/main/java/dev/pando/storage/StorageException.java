@@ -6,7 +6,6 @@ import java.io.IOException;
  * Thrown when the storage cannot be used in its current state. The message says what is wrong, where, and what to do.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public class StorageException extends IOException {
     private static final long serialVersionUID = 1L;

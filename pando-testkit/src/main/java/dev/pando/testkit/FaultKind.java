@@ -9,7 +9,6 @@ import java.util.Set;
  * how often they occur.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public enum FaultKind {
     /** A machine loses power. Each sector that was not fsynced is kept, lost or torn. */
@@ -131,15 +130,11 @@ public enum FaultKind {
     /**
      * A quorum is lost, and the operator recovers from that. The lost machines may return afterwards. Needs
      * {@link SimulationOptions#operator()}.
-     *
-     * @since 0.4
      */
     DISASTER,
     /**
      * The operator runs a command, or wipes, copies or rolls back a disk, whether or not that is wise. Needs
      * {@link SimulationOptions#operator()}.
-     *
-     * @since 0.4
      */
     OPERATOR_ACTION;
 
@@ -172,11 +167,7 @@ public enum FaultKind {
         };
     }
 
-    /**
-     * Returns whether this fault can occur in a run with {@link SimulationOptions#operator()}.
-     *
-     * @since 0.4
-     */
+    /** Returns whether this fault can occur in a run with {@link SimulationOptions#operator()}. */
     public boolean canOccurWithOperator() {
         return switch (this) {
             case DISASTER, OPERATOR_ACTION -> true;

@@ -4,7 +4,6 @@ package dev.pando.testkit;
  * Selects how the simulated workload uses the cluster's log.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public enum LogUse {
     /** The seed decides: {@link #MACHINES} for two seeds in five, otherwise {@link #RAW}. */
@@ -16,8 +15,6 @@ public enum LogUse {
     /**
      * Like {@link #MACHINES}, with {@linkplain dev.pando.FileStateMachine state machines in files}. These are real
      * files, in a temporary directory.
-     *
-     * @since 0.3
      */
     FILES
 }

@@ -51,7 +51,6 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
  * @apiNote Application API.
- * @since 0.2
  */
 public final class MachineSimulation<C, R> {
     private static final int DEFAULT_SEEDS = 3;
@@ -106,11 +105,7 @@ public final class MachineSimulation<C, R> {
         return new MachineSimulation<>(type, factory, commands, none, DEFAULT_OPTIONS, 1, DEFAULT_SEEDS, null);
     }
 
-    /**
-     * Creates a simulation of a type with its factory, on the heap or in a directory, such as that of a service.
-     *
-     * @since 0.5
-     */
+    /** Creates a simulation of a type with its factory, on the heap or in a directory, such as that of a service. */
     public static <C, R> MachineSimulation<C, R> of(
             RegisteredMachine<C, R> machine, Function<RandomGenerator, ? extends C> commands) {
         return of(machine.type(), machine.factory(), commands);
@@ -121,7 +116,6 @@ public final class MachineSimulation<C, R> {
      * temporary directory. Files and fields are not compared, so add {@link #queries} that show the state.
      *
      * @param factory opens a state machine on its directory; called dozens of times per seed
-     * @since 0.3
      */
     public static <C, R> MachineSimulation<C, R> inDirectory(
             MachineType<C, R> type,
@@ -168,7 +162,6 @@ public final class MachineSimulation<C, R> {
      *
      * @throws IllegalArgumentException if the new type has another name or a lower version, or if only one of the
      *     releases is a transactional service
-     * @since 0.5
      */
     public <D, S> MachineSimulation<C, R> upgradeTo(
             MachineType<D, S> newType, Supplier<? extends StateMachine<D, S>> newFactory) {
@@ -188,20 +181,12 @@ public final class MachineSimulation<C, R> {
                 type, factory, commands, queries, options, firstSeed, seeds, old -> old.release(newType, newFactory));
     }
 
-    /**
-     * Like {@link #upgradeTo(MachineType, Supplier)}, for a type with its factory, such as that of a service.
-     *
-     * @since 0.5
-     */
+    /** Like {@link #upgradeTo(MachineType, Supplier)}, for a type with its factory, such as that of a service. */
     public <D, S> MachineSimulation<C, R> upgradeTo(RegisteredMachine<D, S> newMachine) {
         return upgradeTo(newMachine.type(), newMachine.factory());
     }
 
-    /**
-     * Like {@link #upgradeTo}, for the factory of {@link dev.pando.RaftOptions#machineInDirectory}.
-     *
-     * @since 0.5
-     */
+    /** Like {@link #upgradeTo}, for the factory of {@link dev.pando.RaftOptions#machineInDirectory}. */
     public <D, S> MachineSimulation<C, R> upgradeToDirectory(
             MachineType<D, S> newType, Function<MachineContext, ? extends StateMachine<D, S>> newFactory) {
         return upgradeTo(newType, new DirectoryFactory<>(Objects.requireNonNull(newFactory, "newFactory")));

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param faults the zero-based numbers of the planned faults to inject, or null for all
  * @param operations the maximum number of operations that clients start, or {@code Integer.MAX_VALUE} for no limit
  * @apiNote Application API.
- * @since 0.1
  */
 public record PlanLimits(int members, @Nullable SortedSet<Integer> faults, int operations) {
     /** No limits: the whole plan runs. */

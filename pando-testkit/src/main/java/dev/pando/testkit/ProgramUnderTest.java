@@ -13,7 +13,6 @@ import java.util.random.RandomGenerator;
  *
  * @param <P> one instance of the application, holding the state that it has built from the log
  * @apiNote Application API.
- * @since 0.1
  */
 public interface ProgramUnderTest<P> {
     /**

@@ -13,7 +13,6 @@ import java.util.List;
  * always reproduce the same run exactly.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class Simulation {
     private Simulation() {}

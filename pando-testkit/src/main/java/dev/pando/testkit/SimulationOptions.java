@@ -33,7 +33,6 @@ import java.util.function.Consumer;
  * @param witnesses how many of the members are {@linkplain dev.pando.RaftOptions#witness witnesses}; 0 by default. They
  *     must be a minority of {@code minMembers}, so set {@code members} first
  * @apiNote Application API.
- * @since 0.1
  */
 public record SimulationOptions(
         int minMembers,
@@ -143,22 +142,18 @@ public record SimulationOptions(
         return with(copy -> copy.groups = count);
     }
 
-    /** @since 0.3 */
     public SimulationOptions standalone(boolean withoutFleet) {
         return with(copy -> copy.standalone = withoutFleet);
     }
 
-    /** @since 0.4 */
     public SimulationOptions operator(boolean withOperator) {
         return with(copy -> copy.operator = withOperator);
     }
 
-    /** @since 0.4 */
     public SimulationOptions faultyApps(boolean withDefects) {
         return with(copy -> copy.faultyApps = withDefects);
     }
 
-    /** @since 0.4 */
     public SimulationOptions witnesses(int count) {
         return with(copy -> copy.witnesses = count);
     }

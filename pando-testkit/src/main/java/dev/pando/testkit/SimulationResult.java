@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param reached how often each rare situation occurred, by name
  * @param traceHash a hash of all events in order; the same seed gives the same hash on every computer
  * @apiNote Application API.
- * @since 0.1
  */
 public record SimulationResult(
         long seed,

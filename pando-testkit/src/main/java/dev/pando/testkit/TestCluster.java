@@ -31,7 +31,6 @@ import java.util.stream.Stream;
  * members throw {@link IllegalStateException}.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class TestCluster implements AutoCloseable {
     private static final int DEFAULT_SIZE = 3;
@@ -112,11 +111,7 @@ public final class TestCluster implements AutoCloseable {
         return TestProcess.start(placed, network.transport(host(index)), how);
     }
 
-    /**
-     * Adds a member with the options that the cluster was started with; see {@link #addMember(RaftOptions)}.
-     *
-     * @since 0.4
-     */
+    /** Adds a member with the options that the cluster was started with; see {@link #addMember(RaftOptions)}. */
     public Member addMember() {
         return addMember(options);
     }
@@ -126,7 +121,6 @@ public final class TestCluster implements AutoCloseable {
      * If the join fails, this method throws what {@link RaftOptions#join} throws, and the next member gets the index.
      *
      * @param options the member's options and state machines, adjusted as for {@link #start(int, RaftOptions)}
-     * @since 0.4
      */
     public synchronized Member addMember(RaftOptions options) {
         Objects.requireNonNull(options, "options");
@@ -144,8 +138,6 @@ public final class TestCluster implements AutoCloseable {
      * Adds a {@linkplain RaftOptions#witness witness}, and returns once it votes. It takes only the election timeout,
      * the join timeout and the maximum entry size from the cluster's options. For a witness with other options, use
      * {@link #addMember(RaftOptions)}.
-     *
-     * @since 0.4
      */
     public Member addWitness() {
         return addMember(Raft.options()
@@ -247,8 +239,6 @@ public final class TestCluster implements AutoCloseable {
      * fail. Does nothing if the member is already stopped.
      *
      * <p>The JVM goes on, so the state machines and a custom log store are still closed, to free their resources.
-     *
-     * @since 0.4
      */
     public void crash(Member member) {
         processes.get(indexOf(member)).crash();
@@ -269,7 +259,6 @@ public final class TestCluster implements AutoCloseable {
      * throws what {@link RaftOptions#resume} throws, and the member stays stopped with its earlier options.
      *
      * @param options all of the member's options and state machines, adjusted as for {@link #start(int, RaftOptions)}
-     * @since 0.4
      */
     public synchronized Member restart(Member member, RaftOptions options) {
         Objects.requireNonNull(options, "options");

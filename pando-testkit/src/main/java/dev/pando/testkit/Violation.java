@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
  * A failed check: a broken invariant, a client history that no correct cluster can produce, or a lack of progress.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1L;

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * @param host a name or IP address (IPv6 without brackets); empty for loopback
  * @param port 0 to 65,535; 0 is valid only for listening and picks a free port
  * @apiNote Extension point.
- * @since 0.1
  */
 public record Address(String host, int port) {
     /** The port of a peer whose address names none. */

@@ -6,7 +6,6 @@ import java.util.Optional;
  * A connection that carries packets between two processes. All methods may be called by any thread.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public interface Connection {
 
@@ -48,8 +47,6 @@ public interface Connection {
     /**
      * Returns the identity that the peer has proved, or empty if it has proved none. Access control treats such a peer
      * as {@link Principal#ANONYMOUS}. A connection that wraps another must delegate this method.
-     *
-     * @since 0.4
      */
     default Optional<Principal> principal() {
         return Optional.empty();

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * the transport's threads, one call at a time per connection.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public interface ConnectionHandler {
 

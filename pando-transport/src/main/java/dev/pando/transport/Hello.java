@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param address the address at which the sender accepts connections; empty if it does not state one
  * @param descent the clusters from which the sender's cluster was recovered
  * @apiNote Extension point.
- * @since 0.1
  */
 public record Hello(
         int minLevel,

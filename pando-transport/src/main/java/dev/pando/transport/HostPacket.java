@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * response.
  *
  * @apiNote Extension point.
- * @since 0.2
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed interface HostPacket extends Packet.OfHost {

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param alias the alias of the private key; null if the key store has only one. Ignored for a trust store
  * @param keyPassword returns the private key's password; null if that is the store's. Ignored for a trust store
  * @apiNote Application API.
- * @since 0.2
  */
 public record KeyStoreFile(
         Path path,

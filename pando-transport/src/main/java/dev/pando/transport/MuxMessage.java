@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
  * A transport carries these like any other packet.
  *
  * @apiNote Extension point.
- * @since 0.2
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed interface MuxMessage {

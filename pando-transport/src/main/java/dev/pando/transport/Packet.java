@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * session and sequence number identify them on any connection.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 @SuppressWarnings("exports") // a transport only carries packets, so their content may have internal types
 public sealed interface Packet {
@@ -104,7 +103,6 @@ public sealed interface Packet {
          * How long the callers of consecutive commands still wait.
          *
          * @param remainingMs 0 for a caller that has given up, and {@link #NONE} for one that has stated no timeout
-         * @since 0.7
          */
         public record Timeouts(long firstSequence, List<Integer> remainingMs) {
             public static final int NONE = Integer.MAX_VALUE;
@@ -230,11 +228,7 @@ public sealed interface Packet {
             STALE,
             /** A state machine has halted on the member; it may still run on another. */
             HALTED,
-            /**
-             * The caller lacks a role. Retrying does not help.
-             *
-             * @since 0.4
-             */
+            /** The caller lacks a role. Retrying does not help. */
             DENIED
         }
     }
@@ -418,7 +412,6 @@ public sealed interface Packet {
      *
      * @param replaced the member whose state is wrong; null for the other two operations
      * @param givesUpOld whether to give up the clusters from which the receiver's cluster was recovered
-     * @since 0.5
      */
     record SettleAlarm(long requestId, @Nullable MemberId replaced, boolean givesUpOld, boolean forwarded)
             implements Packet {}

@@ -10,7 +10,6 @@ import java.util.Objects;
  * @param serial the certificate's serial number in lower-case hexadecimal without leading zeros; empty if there is none
  * @param isMember whether the caller has a member's credential, which has all rights
  * @apiNote Application API.
- * @since 0.4
  */
 public record Principal(String name, String serial, boolean isMember) {
     /** A caller that presented no credential. */

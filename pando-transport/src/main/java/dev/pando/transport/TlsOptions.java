@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * @param spiffeMembers the SPIFFE ids of members; see {@link #spiffeMembers(List)}
  * @param spiffeClients the SPIFFE ids of clients; see {@link #spiffeClients(List)}
  * @apiNote Application API.
- * @since 0.1
  */
 public record TlsOptions(
         @Nullable Path certificate,

@@ -32,7 +32,6 @@ import java.util.Optional;
  * </ul>
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public interface Transport extends AutoCloseable {
 
@@ -96,8 +95,6 @@ public interface Transport extends AutoCloseable {
          * Returns the rejection of a peer whose {@link Connection#principal} may not connect, or empty. A transport that
          * authenticates peers calls this before {@code WireFormat.respond}, and sends a rejection as its verdict.
          * Otherwise such a peer is disconnected without learning why.
-         *
-         * @since 0.4
          */
         default Optional<Verdict.Refusal> checkPeer(Connection connection) {
             Objects.requireNonNull(connection, "connection");

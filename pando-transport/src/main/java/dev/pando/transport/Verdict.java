@@ -9,7 +9,6 @@ import java.util.Optional;
  * The handshake response: the reply to a {@link Hello}.
  *
  * @apiNote Extension point.
- * @since 0.1
  */
 public sealed interface Verdict {
 
@@ -84,17 +83,9 @@ public sealed interface Verdict {
         HOST,
         /** The host has no replica of the group. */
         UNKNOWN_GROUP,
-        /**
-         * A recovery has replaced the connecting side's cluster by the member's.
-         *
-         * @since 0.4
-         */
+        /** A recovery has replaced the connecting side's cluster by the member's. */
         SUPERSEDED,
-        /**
-         * The access policy has withdrawn the connecting side's credential.
-         *
-         * @since 0.4
-         */
+        /** The access policy has withdrawn the connecting side's credential. */
         DENIED
     }
 }

@@ -24,10 +24,7 @@ package dev.pando.campaigns.explore;
  *     operation does nothing else until the operation completes or the member crashes
  * @param preVote whether members run a pre-vote before campaigning
  * @param maxStates the number of states at which the exploration stops
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Bounds(
         Start start,
         Network network,

@@ -7,11 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A model checker that explores every order of events within the given {@link Bounds}. The search is breadth-first, so
  * a counterexample is as short as possible.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Exploration {
     private static final int STATES_PER_PROGRESS = 1 << 18;
 

@@ -1,13 +1,7 @@
 package dev.pando.campaigns.explore;
 
-/**
- * Receives progress reports from an exploration.
- *
- * @hidden Internal.
- * @since 0.1
- */
+/** Receives progress reports from an exploration. */
 @FunctionalInterface
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface ExplorationListener {
     /** A listener that ignores all reports. */
     ExplorationListener NONE = (depth, states, waiting) -> {};

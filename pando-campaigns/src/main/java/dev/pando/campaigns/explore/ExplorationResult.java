@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param violation the violated property, or null if there is none
  * @param trace a shortest path to the violation as a scenario script, with one element of one or more lines per step.
  *     The first element also sets up the cluster. Empty if there is no violation
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record ExplorationResult(
         Bounds bounds,
         long states,

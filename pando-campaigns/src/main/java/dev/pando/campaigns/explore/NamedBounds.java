@@ -1,12 +1,6 @@
 package dev.pando.campaigns.explore;
 
-/**
- * Predefined {@link Bounds} for the model checker, each small enough to be explored exhaustively.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** Predefined {@link Bounds} for the model checker, each small enough to be explored exhaustively. */
 public enum NamedBounds {
     /** Three voters, one term, one entry. Messages can be reordered and duplicated. */
     REPETITION(start(Start.FORMED, Network.REPEATING, 3).terms(1).entries(1)),

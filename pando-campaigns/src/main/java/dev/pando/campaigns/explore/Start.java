@@ -3,11 +3,7 @@ package dev.pando.campaigns.explore;
 /**
  * The initial state of an exploration. Each is a state that a cluster can reach; starting there saves the cost of
  * exploring the steps that lead to it.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum Start {
     /** All members are voters, and their logs contain only the committed configuration. There has been no leader. */
     FORMED,

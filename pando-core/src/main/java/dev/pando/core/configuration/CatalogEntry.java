@@ -8,10 +8,7 @@ package dev.pando.core.configuration;
  * @param isRetired whether it was retired. The entry then stays, so that the name is not used again
  * @param version the active version, which never decreases; 0 below protocol level 4
  * @param seed the seed of the commands' random generators; 0 below protocol level 4
- * @hidden Internal.
- * @since 0.2
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record CatalogEntry(String name, String kind, boolean isRetired, int version, long seed)
         implements Comparable<CatalogEntry> {
 

@@ -8,11 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The limits on a catalog of state machines. They keep a configuration within the 1 MiB in which repair searches for the
  * end of a segment header, and a status that reports every state machine as halted within one frame.
- *
- * @hidden Internal.
- * @since 0.2
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class CatalogLimits {
     /** The most state machines, including retired ones. */
     public static final int MAX_MACHINES = 4_096;

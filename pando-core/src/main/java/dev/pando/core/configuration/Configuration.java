@@ -22,10 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     supports it. It is at least {@link ProtocolLevel#LOWEST} and never decreases
  * @param machines the catalog of state machines. From {@link FeatureLevel#MACHINE_CATALOG} on, an empty catalog means
  *     that the log is raw; below that level the catalog is always empty
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Configuration(
         List<Server> voters,
         List<Server> outgoing,

@@ -4,11 +4,7 @@ package dev.pando.core.configuration;
  * Version numbers for the messages that members exchange and the entries that they write. A release reads stored data
  * of all levels up to its highest, and connects to peers from the {@link #BASELINE} on. A level's features are used
  * only once the cluster is at that level: see {@link Configuration#level}.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ProtocolLevel {
     /** The level of the first release. Stored data may be at any level from this one on. */
     public static final int LOWEST = 1;

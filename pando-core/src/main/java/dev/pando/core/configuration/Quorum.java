@@ -10,11 +10,7 @@ import java.util.function.ToLongFunction;
 /**
  * Quorum arithmetic. In joint consensus (§4.3) a quorum is a majority of the voters <em>and</em> a majority of the
  * outgoing voters. A configuration without voters has no quorum.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Quorum {
     private Quorum() {}
 

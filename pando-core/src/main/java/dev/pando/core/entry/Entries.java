@@ -14,11 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It stores consecutive entries together, as {@linkplain EntryRun runs}, and creates a {@link LogEntry} only on
  * demand. A member iterates over entries many times on their way to the disk and the state machines, so code that
  * visits all of them should use {@link #runsOf}.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Entries extends AbstractList<LogEntry> {
     /** The empty list. */
     public static final Entries NONE = wrap();
@@ -138,11 +134,7 @@ public final class Entries extends AbstractList<LogEntry> {
         };
     }
 
-    /**
-     * Collects entries and groups them into runs. Not thread-safe.
-     *
-     * @hidden
-     */
+    /** Collects entries and groups them into runs. Not thread-safe. */
     public static final class Builder {
         private EntryRun[] runs = NONE.runs;
         private int runCount;

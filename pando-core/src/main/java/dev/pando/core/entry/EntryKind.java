@@ -2,11 +2,7 @@ package dev.pando.core.entry;
 
 /**
  * The type of a log entry. Each type's numeric {@link #code} is part of the storage and wire formats and never changes.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum EntryKind {
     /**
      * An empty entry. A new leader appends one without a session so that entries of earlier terms can commit (§3.6.2,

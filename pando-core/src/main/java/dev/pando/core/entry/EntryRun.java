@@ -12,11 +12,7 @@ import java.util.Objects;
  *
  * <p>A <em>position</em> is the byte offset of a record within the run. The next record starts {@link #lengthAt} bytes
  * later.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class EntryRun {
     /** Limits a run's length, because finding an entry in it is a linear scan. */
     static final int MAX_SIZE = 256;

@@ -1,12 +1,6 @@
 package dev.pando.core.entry;
 
-/**
- * Thrown when bytes are not a complete, valid encoding of a log entry. The message says what is wrong.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** Thrown when bytes are not a complete, valid encoding of a log entry. The message says what is wrong. */
 public sealed class InvalidEntryException extends Exception permits UnknownEntryException {
     private static final long serialVersionUID = 1L;
 

@@ -28,11 +28,7 @@ import java.util.zip.CRC32C;
  * 50  u16  machine, 0 for the raw log
  * 52       payload
  * </pre>
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class LogEntry {
     /** Bytes before the payload. */
     public static final int HEADER_BYTES = 52;

@@ -6,11 +6,7 @@ import java.nio.ByteOrder;
 /**
  * Exposes entry payloads one at a time without copying them. It reuses one buffer for all records in the same array,
  * because a buffer per entry would be a sixth of the garbage that an entry produces. Not thread-safe.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class PayloadView {
     private static final byte[] NO_BYTES = {};
 

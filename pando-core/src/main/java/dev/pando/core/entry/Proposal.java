@@ -12,10 +12,7 @@ import java.util.Locale;
  * @param sequence the first entry's sequence number within the session, from 1; 0 for none
  * @param machine the number of their state machine, up to 65,535; 0 for the raw log
  * @param payloads one per entry; the proposal takes ownership, so they must not change afterwards
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Proposal(EntryKind kind, long session, long sequence, int machine, List<byte[]> payloads) {
     private static final byte[] EMPTY = {};
     private static final int MAX_MACHINE = 0xffff;

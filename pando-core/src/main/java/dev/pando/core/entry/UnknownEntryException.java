@@ -3,11 +3,7 @@ package dev.pando.core.entry;
 /**
  * Thrown when an encoded log entry passes its checksum but uses a feature unknown to this version. The entry is not
  * corrupt: a newer version wrote it.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class UnknownEntryException extends InvalidEntryException {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,6 @@ import java.util.Objects;
  * existing member leaves its role unchanged.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public sealed interface Change {
     /** Returns the member that this change affects. */

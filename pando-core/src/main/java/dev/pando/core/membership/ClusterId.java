@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param high the upper 64 bits
  * @param low the lower 64 bits
  * @apiNote Application API.
- * @since 0.1
  */
 public record ClusterId(long high, long low) {
 

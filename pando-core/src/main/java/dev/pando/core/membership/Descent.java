@@ -23,7 +23,6 @@ import java.util.Map;
  * @param originals by predecessor, the member whose data was recovered; absent once the predecessor is given up
  * @param addresses where the predecessors had members, latest first; only as many are kept as fit into a handshake
  * @apiNote Extension point.
- * @since 0.4
  */
 public record Descent(List<ClusterId> predecessors, Map<ClusterId, MemberId> originals, List<String> addresses) {
     public static final int MAX_PREDECESSORS = 16;

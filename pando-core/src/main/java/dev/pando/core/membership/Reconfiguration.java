@@ -12,7 +12,6 @@ import java.util.List;
  * @param isForced whether to proceed even if the responsive members would not form a quorum afterwards. All other
  *     checks still apply
  * @apiNote Application API.
- * @since 0.1
  */
 public record Reconfiguration(long basedOn, List<Change> changes, boolean isForced) {
     /** The maximum number of changes. */

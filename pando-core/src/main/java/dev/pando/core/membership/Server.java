@@ -8,7 +8,6 @@ package dev.pando.core.membership;
  * @param isWitness whether the member stores the log and snapshots without running state machines. Fixed when the
  *     member joins. Since 0.4
  * @apiNote Application API.
- * @since 0.1
  */
 public record Server(MemberId id, String address, boolean isWitness) implements Comparable<Server> {
 

@@ -8,11 +8,7 @@ import java.util.List;
  * A Raft message between two members. Messages may be lost, delayed, duplicated and reordered. A receiver whose term is
  * lower than {@link #term()} first adopts it (§3.3), except for a pre-vote request, whose term is only proposed, and
  * for {@link Inquiry}, {@link Removed} and {@link Lacking}.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed interface Message {
     MemberId from();
 
@@ -28,17 +24,12 @@ public sealed interface Message {
      * @param lastTerm the term of the candidate's last entry
      * @param pre whether this only asks if the vote would be granted, changing nothing on the receiver
      * @param transfer whether the leader requested this election (§3.10), so that leader stickiness does not apply
-     * @hidden
      */
     record VoteRequest(
             MemberId from, MemberId to, long term, long lastIndex, long lastTerm, boolean pre, boolean transfer)
             implements Message {}
 
-    /**
-     * The response to a {@link VoteRequest}.
-     *
-     * @hidden
-     */
+    /** The response to a {@link VoteRequest}. */
     record VoteResponse(MemberId from, MemberId to, long term, boolean granted, boolean pre) implements Message {}
 
     /**
@@ -51,7 +42,6 @@ public sealed interface Message {
      * @param round the leader's read index round (§6.4), echoed in the response
      * @param leaseFree whether the leader takes no read lease (§6.4.1) from the response. Always false below
      *     {@code FeatureLevel.LEASE_FREE_REQUESTS}
-     * @hidden
      */
     record AppendRequest(
             MemberId from,
@@ -80,7 +70,6 @@ public sealed interface Message {
      * @param hintIndex on rejection, the highest index that may match (§3.5); never to be used as a match index
      * @param hintTerm on rejection, the term of the follower's entry at {@code hintIndex}; 0 at index 0
      * @param round the highest round that the follower has seen in this term
-     * @hidden
      */
     record AppendResponse(
             MemberId from,
@@ -100,22 +89,15 @@ public sealed interface Message {
      *
      * @param index the lowest index that the snapshot must cover
      * @param source the member to fetch from: the sender or another member. If that has no snapshot, the sender does
-     * @hidden
      */
     record InstallRequest(MemberId from, MemberId to, long term, long index, MemberId source) implements Message {}
 
-    /**
-     * TimeoutNow (§3.10): tells the receiver to start an election immediately.
-     *
-     * @hidden
-     */
+    /** TimeoutNow (§3.10): tells the receiver to start an election immediately. */
     record TimeoutNow(MemberId from, MemberId to, long term) implements Message {}
 
     /**
      * Asks whether the sender was removed. Sent by a server that has not heard from a leader, in place of a vote
      * request if either side is a non-voter. Answered by {@link Removed} or not at all.
-     *
-     * @hidden
      */
     record Inquiry(MemberId from, MemberId to, long term) implements Message {}
 
@@ -124,7 +106,6 @@ public sealed interface Message {
      * not change the receiver's term.
      *
      * @param index the index of a committed configuration without the receiver, later than one that included it
-     * @hidden
      */
     record Removed(MemberId from, MemberId to, long term, long index) implements Message {}
 
@@ -133,7 +114,6 @@ public sealed interface Message {
      * lost writes that it had reported durable. The follower's earlier promises cannot be relied on.
      *
      * @param index the index up to which the follower acknowledged the leader's log in this term
-     * @hidden
      */
     record Lacking(MemberId from, MemberId to, long term, long index) implements Message {}
 }

@@ -22,7 +22,6 @@ import org.springframework.core.env.Environment;
  * With {@code pando-http}, the property {@code pando.http.listen} serves the member and its services over HTTP.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)

@@ -13,7 +13,6 @@ import org.springframework.context.annotation.Bean;
  * Like {@link PandoHealthAutoConfiguration}, for Spring Boot 4, which has its health types in other packages.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")

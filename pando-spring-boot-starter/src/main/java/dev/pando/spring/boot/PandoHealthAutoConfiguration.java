@@ -13,7 +13,6 @@ import org.springframework.context.annotation.Bean;
  * Adds the {@code pando} health indicator if the application uses the Actuator of Spring Boot 3.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass(

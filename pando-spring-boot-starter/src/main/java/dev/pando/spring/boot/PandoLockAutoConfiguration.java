@@ -33,7 +33,6 @@ import org.springframework.scheduling.TaskScheduler;
  * backs off for the beans of other auto-configurations.
  *
  * @apiNote Application API.
- * @since 0.3
  */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)

@@ -13,7 +13,6 @@ import org.springframework.context.annotation.Bean;
  * Registers the member's metrics if the application uses Micrometer.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)

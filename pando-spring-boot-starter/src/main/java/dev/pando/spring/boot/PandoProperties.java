@@ -57,7 +57,6 @@ import org.springframework.util.unit.DataSize;
  *     join all do. Every client then has all rights on this member.
  * @param attributes Facts about this member, such as its URL, that members and clients can read while it leads.
  * @apiNote Application API.
- * @since 0.1
  */
 @ConfigurationProperties("pando")
 public record PandoProperties(
@@ -126,7 +125,6 @@ public record PandoProperties(
      * @param password The store's password.
      * @param alias Alias of the private key, if the key store has several.
      * @param keyPassword The private key's password. Default: the store's.
-     * @since 0.2
      */
     public record Store(
             @Nullable Path path,

@@ -8,7 +8,6 @@ import dev.pando.RaftOptions;
  * {@link org.springframework.core.annotation.Order} order.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 @FunctionalInterface
 public interface RaftOptionsCustomizer {

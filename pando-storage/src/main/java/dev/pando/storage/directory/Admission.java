@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param isReplica whether the member joins as a non-voting read replica
  * @param replaced the member that this one replaces because its disk was lost; null if none
  * @param isWitness whether the member is a witness; since 0.4
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Admission(
         List<String> via, boolean isReplica, @Nullable MemberId replaced, boolean isWitness) {
     /** The admission of the member that bootstraps a cluster. */

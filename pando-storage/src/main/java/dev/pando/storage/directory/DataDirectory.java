@@ -65,11 +65,7 @@ import org.jspecify.annotations.Nullable;
  * replayed. It then holds the host's lock.
  *
  * <p>Not thread-safe. The stores that it opens document their own threading rules.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class DataDirectory implements AutoCloseable {
     private final Disk disk;
     private final Path directory;

@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param electionTimeoutMs the longest election timeout that the member knew to be in use; 0 for the default
  * @param alarms the member's records of problems that wait for an operator, one line of text each
  * @param quarantine why the member must not start until an operator has decided; {@link Quarantine#NONE} if it may
- * @hidden Internal.
- * @since 0.1
  */
 @SuppressWarnings({"InvalidBlockTag", "exports"}) // Error Prone does not know @hidden; only Pando uses the ancestry
 public record Identity(
@@ -48,11 +46,7 @@ public record Identity(
         List<String> alarms,
         Quarantine quarantine) {
 
-    /**
-     * A member's lifecycle state.
-     *
-     * @hidden
-     */
+    /** A member's lifecycle state. */
     public enum State {
         /** The member is bootstrapping a new cluster. The first configuration may not be in its log yet. */
         FOUNDING,
@@ -149,36 +143,22 @@ public record Identity(
     /**
      * Returns a copy for a member whose cluster has given way to another one. For older versions, which know no such
      * state, the member is simply removed.
-     *
-     * @since 0.4
      */
     public Identity asDisplacedBy(ClusterId other) {
         return asRemoved(false).withAncestry(ancestry.withDisplacedBy(other));
     }
 
-    /**
-     * Returns whether the member's cluster has given way to another one.
-     *
-     * @since 0.4
-     */
+    /** Returns whether the member's cluster has given way to another one. */
     public boolean isDisplaced() {
         return ancestry.displacedBy() != null;
     }
 
-    /**
-     * Returns whether the member must not start until an operator has decided.
-     *
-     * @since 0.5
-     */
+    /** Returns whether the member must not start until an operator has decided. */
     public boolean isQuarantined() {
         return quarantine != Quarantine.NONE;
     }
 
-    /**
-     * Returns a copy with another {@link #quarantine()}.
-     *
-     * @since 0.5
-     */
+    /** Returns a copy with another {@link #quarantine()}. */
     public Identity withQuarantine(Quarantine reason) {
         return with(copy -> copy.quarantine = reason);
     }
@@ -211,67 +191,39 @@ public record Identity(
         return with(copy -> copy.admission = other);
     }
 
-    /**
-     * Returns a copy with another {@link #isLoneSeed()}.
-     *
-     * @since 0.3
-     */
+    /** Returns a copy with another {@link #isLoneSeed()}. */
     public Identity withLoneSeed(boolean isAlone) {
         return with(copy -> copy.isLoneSeed = isAlone);
     }
 
-    /**
-     * Returns a copy with another {@link #raisedEntryLimit()}.
-     *
-     * @since 0.3
-     */
+    /** Returns a copy with another {@link #raisedEntryLimit()}. */
     public Identity withRaisedEntryLimit(int bytes) {
         return with(copy -> copy.raisedEntryLimit = bytes);
     }
 
-    /**
-     * Returns a copy with another {@link #electionTimeoutMs()}.
-     *
-     * @since 0.5
-     */
+    /** Returns a copy with another {@link #electionTimeoutMs()}. */
     public Identity withElectionTimeoutMs(int timeoutMs) {
         return with(copy -> copy.electionTimeoutMs = timeoutMs);
     }
 
-    /**
-     * Returns a copy with other {@link #alarms()}.
-     *
-     * @since 0.5
-     */
+    /** Returns a copy with other {@link #alarms()}. */
     public Identity withAlarms(List<String> lines) {
         return with(copy -> copy.alarms = lines);
     }
 
-    /**
-     * Returns a copy with a further entry in {@link #wrongSnapshots()}.
-     *
-     * @since 0.3
-     */
+    /** Returns a copy with a further entry in {@link #wrongSnapshots()}. */
     public Identity withWrongSnapshot(int machine, long index) {
         Map<Integer, Long> wrong = new TreeMap<>(wrongSnapshots);
         wrong.put(machine, index);
         return withWrongSnapshots(wrong);
     }
 
-    /**
-     * Returns a copy with other {@link #wrongSnapshots()}.
-     *
-     * @since 0.4
-     */
+    /** Returns a copy with other {@link #wrongSnapshots()}. */
     public Identity withWrongSnapshots(Map<Integer, Long> wrong) {
         return with(copy -> copy.wrongSnapshots = wrong);
     }
 
-    /**
-     * Returns a copy with another {@link #ancestry()}.
-     *
-     * @since 0.4
-     */
+    /** Returns a copy with another {@link #ancestry()}. */
     public Identity withAncestry(Ancestry other) {
         return with(copy -> copy.ancestry = other);
     }

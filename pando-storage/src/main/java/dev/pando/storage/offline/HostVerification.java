@@ -10,21 +10,14 @@ import java.util.List;
  *
  * @param files the result for the catalog and for the journal
  * @param replicas the result for each replica, as it will be after the journal is replayed
- * @hidden Internal.
- * @since 0.2
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record HostVerification(List<SurveyedFile> files, List<Replica> replicas) {
     public HostVerification {
         files = List.copyOf(files);
         replicas = List.copyOf(replicas);
     }
 
-    /**
-     * The result for one replica.
-     *
-     * @hidden
-     */
+    /** The result for one replica. */
     public record Replica(String group, Path directory, Verification verification) {}
 
     /** Returns the findings of the catalog and the journal. */

@@ -25,11 +25,7 @@ import java.util.Optional;
  * Inspects the data directory of a stopped member, even if it is corrupt or the member fails to start. Only
  * {@link #repair} changes the directory. A host's replica is seen as it will be after the host's journal is replayed.
  * Not thread-safe.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class OfflineDirectory implements AutoCloseable {
     private static final String COPY_SUFFIX = ".before-repair";
 
@@ -96,20 +92,12 @@ public final class OfflineDirectory implements AutoCloseable {
         return path;
     }
 
-    /**
-     * Returns whether the member, or the replica's host, enforced an access policy in its last run.
-     *
-     * @since 0.8
-     */
+    /** Returns whether the member, or the replica's host, enforced an access policy in its last run. */
     public boolean wasPolicyEnforced() throws IOException {
         return policy.existsHereOrOnHost();
     }
 
-    /**
-     * Opens the data as a start would, but keeps all changes in memory. Close the result before this directory.
-     *
-     * @since 0.4
-     */
+    /** Opens the data as a start would, but keeps all changes in memory. Close the result before this directory. */
     public DataDirectory openOverlay() throws IOException {
         replayed.checkMayStart();
         return TrialStart.openOverlay(disk, path, LogOptions.defaults());
@@ -196,11 +184,7 @@ public final class OfflineDirectory implements AutoCloseable {
         return repair(isDryRun ? FileDisk.readOnly() : new FileDisk(), path, isDryRun);
     }
 
-    /**
-     * Like {@link #repair(Path, boolean)}, but makes no copy first.
-     *
-     * @since 0.5
-     */
+    /** Like {@link #repair(Path, boolean)}, but makes no copy first. */
     public static Repair repairWithoutCopy(Path path) throws IOException {
         return repair(new FileDisk(), path, /* isDryRun= */ false, /* makesCopy= */ false);
     }

@@ -30,22 +30,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.MessageFormatter;
 
-/**
- * Opens and verifies the data directory of a stopped host. Runs on the calling thread.
- *
- * @hidden Internal.
- * @since 0.2
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** Opens and verifies the data directory of a stopped host. Runs on the calling thread. */
 public final class OfflineHost {
     private OfflineHost() {}
 
-    /**
-     * Receives the replicas of a host.
-     *
-     * @hidden Internal.
-     * @since 0.4
-     */
+    /** Receives the replicas of a host. */
     public interface Visitor {
         /** @param isFenced tells from the replica's cluster id whether the host has recorded a fence for it */
         void visit(String group, ReplayedDirectory replica, Predicate<ClusterId> isFenced);
@@ -61,11 +50,7 @@ public final class OfflineHost {
         return HostDirectory.replicasOf(FileDisk.readOnly(), path, Objects.requireNonNull(group, "group"));
     }
 
-    /**
-     * Returns the data directories of a group in a host's trash.
-     *
-     * @since 0.4
-     */
+    /** Returns the data directories of a group in a host's trash. */
     public static List<Path> trashedReplicasOf(Path path, String group) throws IOException {
         Disk disk = FileDisk.readOnly();
         List<Path> directories = new ArrayList<>();
@@ -77,11 +62,7 @@ public final class OfflineHost {
         return directories;
     }
 
-    /**
-     * Returns the cluster of a replica's directory; {@link ClusterId#UNKNOWN} if its identity cannot be read.
-     *
-     * @since 0.4
-     */
+    /** Returns the cluster of a replica's directory; {@link ClusterId#UNKNOWN} if its identity cannot be read. */
     public static ClusterId clusterOf(Path replica) {
         try {
             return DataDirectory.identityIn(FileDisk.readOnly(), replica)
@@ -97,18 +78,13 @@ public final class OfflineHost {
      *
      * @param isInMemory whether the replay and the visitor's changes stay off the disk
      * @throws DataDirectoryInUseException if the host is running
-     * @since 0.3
      */
     public static void forEachReplica(Path path, boolean isInMemory, BiConsumer<String, ReplayedDirectory> visitor)
             throws IOException {
         forEachReplica(new FileDisk(), path, isInMemory, (group, replica, isFenced) -> visitor.accept(group, replica));
     }
 
-    /**
-     * Like {@link #forEachReplica(Path, boolean, BiConsumer)}, on the given disk.
-     *
-     * @since 0.4
-     */
+    /** Like {@link #forEachReplica(Path, boolean, BiConsumer)}, on the given disk. */
     public static void forEachReplica(Disk disk, Path path, boolean isInMemory, Visitor visitor) throws IOException {
         try (StoppedHost host = isInMemory
                 ? StoppedHost.inMemory(disk, path, DryRunNotices.TO_LOGGER)

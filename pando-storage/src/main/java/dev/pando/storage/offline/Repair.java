@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex the last log index after recovery
  * @param commitIndex the highest index known to be committed
  * @param copy the copy of the directory taken beforehand; null if nothing was changed, or no copy was wanted
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Repair(
         List<Finding> cuts,
         List<Path> deletes,

@@ -14,11 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives offline tools an up-to-date view of a data directory. For a host's replica, it locks the host and replays the
  * host's journal, without which a stale log would look intact. Any other directory is passed through. Not thread-safe.
- *
- * @hidden Internal.
- * @since 0.2
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ReplayedDirectory implements AutoCloseable {
     private final Disk disk;
     private final Path path;
@@ -124,11 +120,7 @@ public final class ReplayedDirectory implements AutoCloseable {
         return path;
     }
 
-    /**
-     * Returns the name of the replica's group; null if the directory belongs to no host.
-     *
-     * @since 0.6
-     */
+    /** Returns the name of the replica's group; null if the directory belongs to no host. */
     public @Nullable String group() {
         return group;
     }

@@ -26,10 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param writes the files that the start would modify or create
  * @param protocolLevel the protocol level that a version must support to open the data; 0 if the member would not start
  *     or its log has no configuration
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record TrialStart(
         @Nullable String refusal,
         long lastIndex,

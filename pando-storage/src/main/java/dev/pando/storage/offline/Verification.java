@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param files the result for each file
  * @param start what would happen if the member were started now
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Verification(List<SurveyedFile> files, TrialStart start) {
     public Verification {
         files = List.copyOf(files);

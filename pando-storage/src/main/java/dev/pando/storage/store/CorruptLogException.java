@@ -9,11 +9,7 @@ import java.nio.file.Path;
  *
  * <p>Never thrown for a write torn by a crash, which recovery cleans up automatically. See
  * {@code docs/reference/storage-format.md}.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public class CorruptLogException extends StorageException {
     private static final long serialVersionUID = 1L;
 

@@ -11,17 +11,10 @@ import java.nio.file.Path;
  * @param offset the byte offset of the structure concerned
  * @param index the first affected entry; 0 if unknown or if no entry is affected
  * @param what a sentence that describes the finding
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Finding(Weight weight, Path file, long offset, long index, String what) {
 
-    /**
-     * The severity of a finding.
-     *
-     * @hidden
-     */
+    /** The severity of a finding. */
     public enum Weight {
         /** Harmless, such as the remains of a crash that the next start cleans up. */
         NOTE,

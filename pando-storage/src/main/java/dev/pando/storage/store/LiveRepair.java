@@ -10,18 +10,10 @@ import org.jspecify.annotations.Nullable;
  * until they are repaired; all other operations continue.
  *
  * <p>Not thread-safe. A crash at any point leaves the same amount of work or less.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface LiveRepair {
 
-    /**
-     * An inclusive range of stored entries that cannot be read.
-     *
-     * @hidden
-     */
+    /** An inclusive range of stored entries that cannot be read. */
     record Missing(long firstIndex, long lastIndex) {}
 
     /**

@@ -22,10 +22,7 @@ import java.util.random.RandomGenerator;
  * @param firstSegmentBytes 0 if all segments have {@code segmentBytes}. Otherwise the log is one of many and keeps its
  *     footprint small: its segments start at this size and double up to {@code segmentBytes}, it preallocates a segment
  *     only shortly before it needs one, and it shares its write buffer. 8 KiB to 1 GiB, rounded up to whole blocks
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record LogOptions(
         int segmentBytes,
         Executor background,

@@ -14,11 +14,7 @@ import org.jspecify.annotations.Nullable;
  * entries to other members, and writes back the entries fetched from them. Afterwards the log can be opened.
  *
  * <p>Not thread-safe.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface LogRepair extends AutoCloseable {
 
     /**
@@ -30,7 +26,6 @@ public interface LogRepair extends AutoCloseable {
      * @param lostFrom the first corrupt entry
      * @param endIndex the last index that this log had; {@link #UNKNOWN} if that is lost
      * @param mostBytes an upper bound on the record bytes that this log held from the corruption onwards
-     * @hidden
      */
     record Missing(long firstIndex, long lastIndex, long lostFrom, long endIndex, long mostBytes) {
         /** Returns whether the entries must come from a leader. */

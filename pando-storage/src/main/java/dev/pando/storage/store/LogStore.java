@@ -26,11 +26,7 @@ import java.util.List;
  *   <li>never bring back a truncated entry once a later {@link #write} has returned;
  *   <li>fail permanently when a write or fsync fails: every later call also throws.
  * </ul>
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface LogStore extends AutoCloseable {
 
     /** Returns the term and vote recovered when the store was opened. */
@@ -175,7 +171,6 @@ public interface LogStore extends AutoCloseable {
      * @param syncs the number of fsyncs of the log
      * @param hardStateSyncs the number of times that term and vote were persisted
      * @param bytes the record bytes written
-     * @hidden
      */
     record Counts(long writes, long syncs, long hardStateSyncs, long bytes) {}
 }

@@ -3,13 +3,7 @@ package dev.pando.storage.store;
 import dev.pando.core.entry.LogEntry;
 import java.util.Optional;
 
-/**
- * Receives the entries of a possibly corrupt Raft log, in order.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** Receives the entries of a possibly corrupt Raft log, in order. */
 public interface LogVisitor {
     void entry(LogEntry entry);
 

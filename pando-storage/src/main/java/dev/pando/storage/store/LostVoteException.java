@@ -5,11 +5,7 @@ import java.nio.file.Path;
 /**
  * Thrown when a member's stored term and vote are lost. The member must neither vote nor acknowledge entries while
  * another member may still rely on its earlier vote, because it could vote twice in one term.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class LostVoteException extends CorruptLogException {
     private static final long serialVersionUID = 1L;
 

@@ -7,11 +7,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Receives the storage layer's diagnostic messages, so that the member that owns the storage can log them under its
  * name. Called from any thread.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface Notices {
     /** Writes to the logger {@code dev.pando.storage}. For storage that no running member owns. */
     Notices LOGGED = new Notices() {

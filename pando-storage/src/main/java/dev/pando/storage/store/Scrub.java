@@ -6,11 +6,7 @@ import java.io.IOException;
  * Re-reads a member's immutable log and snapshot files to find corruption while other members can still supply a good
  * copy. Each pass reads the sealed segments (log files that are no longer appended to), oldest first, then the current
  * snapshot. Uses direct I/O where possible, to check the disk rather than the page cache. Not thread-safe.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface Scrub extends AutoCloseable {
     /**
      * Reads and verifies the next chunk of data.

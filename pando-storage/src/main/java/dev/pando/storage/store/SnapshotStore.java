@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe, but each writer, reader and transfer must be used by one thread at a time. A failed write or fsync
  * makes that writer or transfer unusable, and affects neither the current snapshot nor the log.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface SnapshotStore {
 
     /**
@@ -24,7 +20,6 @@ public interface SnapshotStore {
      * @param point the log position that the snapshot covers
      * @param id generated randomly when the snapshot was taken; copies have the same ID and the same bytes
      * @param fileBytes the size of the snapshot file
-     * @hidden
      */
     record Snapshot(SnapshotPoint point, long id, long fileBytes) {}
 
@@ -88,11 +83,7 @@ public interface SnapshotStore {
      */
     Transfer receive(Snapshot snapshot) throws IOException;
 
-    /**
-     * Writes a new snapshot. Closing the writer before {@link #finish} discards what was written.
-     *
-     * @hidden
-     */
+    /** Writes a new snapshot. Closing the writer before {@link #finish} discards what was written. */
     interface Writer extends AutoCloseable {
         /**
          * Appends to the snapshot's content.
@@ -112,11 +103,7 @@ public interface SnapshotStore {
         void close() throws IOException;
     }
 
-    /**
-     * Reads one snapshot. Its file is not deleted while a reader is open.
-     *
-     * @hidden
-     */
+    /** Reads one snapshot. Its file is not deleted while a reader is open. */
     interface Reader extends AutoCloseable {
         Snapshot snapshot();
 
@@ -144,11 +131,7 @@ public interface SnapshotStore {
         void close() throws IOException;
     }
 
-    /**
-     * Receives a snapshot from another member, chunk by chunk. A closed transfer can be resumed later.
-     *
-     * @hidden
-     */
+    /** Receives a snapshot from another member, chunk by chunk. A closed transfer can be resumed later. */
     interface Transfer extends AutoCloseable {
         /** Returns the number of bytes received, which is the offset of the next chunk. */
         long received();

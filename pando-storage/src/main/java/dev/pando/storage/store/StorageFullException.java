@@ -6,11 +6,7 @@ import java.nio.file.Path;
 /**
  * Thrown when the disk is too full for a write. Nothing was written, stored data is intact, and the storage stays
  * usable. The call may be retried once space is available.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class StorageFullException extends StorageException {
     private static final long serialVersionUID = 1L;
 

@@ -10,10 +10,7 @@ import java.util.List;
  * @param bytes the file's size
  * @param holds a short description of the file's contents
  * @param findings the findings in file order; limited to about a hundred
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record SurveyedFile(Path path, long bytes, String holds, List<Finding> findings) {
     public SurveyedFile {
         findings = List.copyOf(findings);

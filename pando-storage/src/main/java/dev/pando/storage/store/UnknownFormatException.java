@@ -6,11 +6,7 @@ import java.nio.file.Path;
 /**
  * Thrown when stored data is intact but was written by a newer version, in a form that this member does not support.
  * Nothing has been changed.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class UnknownFormatException extends StorageException {
     private static final long serialVersionUID = 1L;
 

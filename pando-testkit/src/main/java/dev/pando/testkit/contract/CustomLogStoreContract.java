@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * it. No test can cut the power, so check in the store's own documentation that it fsyncs each transaction.
  *
  * @apiNote Extension point.
- * @since 0.2
  */
 public abstract class CustomLogStoreContract {
     private static final long NO_TRUNCATION = Long.MAX_VALUE;

@@ -17,7 +17,6 @@ import java.util.concurrent.locks.ReentrantLock;
  * when it is closed. Thread-safe.
  *
  * @apiNote Application API.
- * @since 0.2
  */
 public final class InProcessNetwork {
     /** Guards the state of the network, its transports and their connections. Never held while a handler runs. */

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param order the position of the invocation among all recorded events. Only this value orders events, because several
  *     can happen in the same nanosecond
  * @apiNote Application API.
- * @since 0.1
  */
 public record Call(long id, int client, Operation operation, long atNanos, int order, Outcome outcome) {
 

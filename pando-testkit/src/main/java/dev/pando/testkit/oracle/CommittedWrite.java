@@ -4,7 +4,6 @@ package dev.pando.testkit.oracle;
  * A client's write as found in the committed Raft log: the index and term of its entry, and the value written.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public record CommittedWrite(long index, long term, long value) {
     @Override

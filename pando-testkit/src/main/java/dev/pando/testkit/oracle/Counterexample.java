@@ -14,7 +14,6 @@ import java.util.List;
  *     {@code stuck}
  * @param sentence a human-readable summary
  * @apiNote Application API.
- * @since 0.1
  */
 public record Counterexample(String key, List<Call> prefix, Call stuck, List<Call> unplaced, String sentence) {
     public Counterexample {

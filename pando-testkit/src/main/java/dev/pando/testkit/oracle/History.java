@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * at once. A new session counts as a new client.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class History {
     /** Indexed by call id. */

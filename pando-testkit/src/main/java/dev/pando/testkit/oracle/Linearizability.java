@@ -24,7 +24,6 @@ import java.util.Map;
  * (2017).
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class Linearizability {
     /** The name of this check in a {@link dev.pando.testkit.Violation}. */

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * once and in order. {@link Linearizability} checks which of them could have matched.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class LogOrder {
     private final List<CommittedWrite> log;

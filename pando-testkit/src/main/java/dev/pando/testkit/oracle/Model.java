@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the state of a key: immutable, with {@code equals} and {@code hashCode}
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Model<S> {
     /** Returns the state before any operation. */

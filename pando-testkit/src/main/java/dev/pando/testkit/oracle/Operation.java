@@ -5,7 +5,6 @@ package dev.pando.testkit.oracle;
  * operation needs a record here, a rule in a {@link Model}, and possibly a new {@link Result}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public sealed interface Operation {
     /** The value of a key that has never been written. Operations must not write this value. */

@@ -5,7 +5,6 @@ package dev.pando.testkit.oracle;
  * effect.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public sealed interface Outcome {
     /** The call has not taken effect and never will. */

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * being written only once, which {@link History} enforces.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class Register implements Model<Long> {
     /** Creates the model. It is stateless, so one instance serves all keys. */

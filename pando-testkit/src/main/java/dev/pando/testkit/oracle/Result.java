@@ -4,7 +4,6 @@ package dev.pando.testkit.oracle;
  * The value that a completed {@link Call} returned to its client.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public sealed interface Result {
     /** The result of a write or a successful compare-and-set: its log entry has this {@code index} and {@code term}. */

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param undecided the keys whose search reached its limit, about which nothing is known
  * @param counterexample the counterexample, or null unless the answer is {@link Answer#VIOLATION}
  * @apiNote Application API.
- * @since 0.1
  */
 public record Verdict(
         Answer answer,

@@ -9,7 +9,6 @@ package dev.pando.testkit.oracle;
  * @param followers the number of calls that must take effect directly after this one: read-only calls, then at most one
  *     compare-and-set, which has its own followers. {@link #ANY} if unknown
  * @apiNote Application API.
- * @since 0.1
  */
 public record Window(Call call, int opens, int closes, int followers) {
     /** A position after the end of every history. */

@@ -5,13 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Converts between fault kinds and their command-line names, such as {@code crash-in-write}.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** Converts between fault kinds and their command-line names, such as {@code crash-in-write}. */
 public final class FaultNames {
     private FaultNames() {}
 

@@ -14,13 +14,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 
-/**
- * Builds the {@code pando sim} arguments that reproduce a run. Options with default values are omitted.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** Builds the {@code pando sim} arguments that reproduce a run. Options with default values are omitted. */
 public final class Replay {
     /** The option value for an empty list. */
     public static final String NONE = "none";

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * executed and has failed. The shrinker reads no clock; the caller decides how long it may continue.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class Shrinker {
     private static final long NANOS = 1_000_000_000L;

@@ -12,7 +12,6 @@ import java.util.List;
  * @param result the run's result, which has a violation
  * @param runs the number of runs tried
  * @apiNote Application API.
- * @since 0.1
  */
 public record Shrunk(SimulationOptions options, SimulationResult result, int runs) {
     /** Returns the {@code pando sim} arguments that replay the run. */

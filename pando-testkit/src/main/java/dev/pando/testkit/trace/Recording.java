@@ -9,7 +9,6 @@ import java.util.List;
  * @param leftOut the number of oldest message events and marks that were discarded because of the recorder's limit
  * @param leftOutBeforeNanos the time from which the recording is complete, or 0 if nothing was discarded
  * @apiNote Application API.
- * @since 0.1
  */
 public record Recording(List<TraceEvent> events, long leftOut, long leftOutBeforeNanos) {
     public Recording {

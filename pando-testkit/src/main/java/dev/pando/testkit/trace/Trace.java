@@ -5,7 +5,6 @@ package dev.pando.testkit.trace;
  * virtual, in nanoseconds since the start of the run.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public interface Trace {
     /** A trace that ignores all events. */

@@ -4,7 +4,6 @@ package dev.pando.testkit.trace;
  * One recorded call to a {@link Trace}. Events are values, so recordings can be compared for equality.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public sealed interface TraceEvent {
     /** Returns the virtual time since the start of the run. */

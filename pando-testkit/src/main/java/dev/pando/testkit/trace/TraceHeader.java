@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param command the command that replays the run
  * @param violation a one-sentence description of the failure, or null if the run passed
  * @apiNote Application API.
- * @since 0.1
  */
 public record TraceHeader(
         String title,

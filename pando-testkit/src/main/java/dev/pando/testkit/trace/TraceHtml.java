@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * combines the page and scripts, which are resources next to this class, with the header and the data.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class TraceHtml {
     /** In dependency order: each script may use those before it. */

@@ -11,7 +11,6 @@ import java.util.List;
  * and events with a duration (spans) are kept. Use it only on the thread that runs the simulation.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class TraceRecorder implements Trace {
     /** Holds about 200,000 messages in about 50 MB. A minute of virtual time produces a quarter of that. */

@@ -16,7 +16,6 @@ import java.util.Map;
  * a {@link Recording}.
  *
  * @apiNote Application API.
- * @since 0.1
  */
 public final class TraceText implements Trace {
     private static final int TIME_WIDTH = 13;

@@ -8,11 +8,7 @@ import java.util.random.RandomGenerator;
  * random between half the ceiling and the ceiling, so that callers that failed together do not retry together.
  *
  * <p>This class only computes delays; the caller does the waiting. Not thread-safe.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Backoff {
     private final long minNanos;
     private final long maxNanos;

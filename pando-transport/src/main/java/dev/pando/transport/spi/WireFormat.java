@@ -20,7 +20,6 @@ import java.util.Arrays;
  * and thread-safe.
  *
  * @apiNote Extension point.
- * @since 0.2
  */
 public final class WireFormat {
     /** The maximum size of an encoded hello or verdict. */

@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Clients get a descriptor only while the reserve stays free: {@value #RESERVE_BASE} descriptors and
  * {@value #RESERVE_PER_MEMBER} more per member, but at most half the limit. The limit and the number of open
  * descriptors are measured, at most once per second, so the application's own files count too.
- *
- * @hidden Internal.
- * @since 0.2
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class DescriptorBudget {
     private static final int RESERVE_BASE = 128;
     private static final int RESERVE_PER_MEMBER = 128;
@@ -89,11 +85,7 @@ public final class DescriptorBudget {
         return Math.max(0, limit - reserve() - others - borrowed);
     }
 
-    /**
-     * The descriptors that one kind of connection holds.
-     *
-     * @hidden
-     */
+    /** The descriptors that one kind of connection holds. */
     public final class Share {
         private final int guaranteed;
 

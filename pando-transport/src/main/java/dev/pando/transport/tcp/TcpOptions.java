@@ -7,13 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Immutable settings of the TCP transport. The defaults suit a LAN.
- *
- * @hidden Internal.
- * @since 0.1
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+/** Immutable settings of the TCP transport. The defaults suit a LAN. */
 public final class TcpOptions {
     private final Builder values;
 
@@ -121,11 +115,7 @@ public final class TcpOptions {
         return values.ownHost;
     }
 
-    /**
-     * Builds {@link TcpOptions}. Not thread-safe.
-     *
-     * @hidden
-     */
+    /** Builds {@link TcpOptions}. Not thread-safe. */
     public static final class Builder {
         private ThreadFactory threadFactory = Builder::daemon;
         private int maxEntryBytes = 1 << 20;

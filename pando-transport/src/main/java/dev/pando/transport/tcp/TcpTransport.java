@@ -29,11 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Keepalives are needed because the JDK cannot set {@code TCP_USER_TIMEOUT}. They get no response, which would queue
  * behind large transfers.
- *
- * @hidden Internal.
- * @since 0.1
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class TcpTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
 
