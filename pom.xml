@@ -27,7 +27,7 @@
     <module>pando-core</module>
     <module>pando-storage</module>
     <module>pando-transport</module>
-    <module>pando-raft</module>
+    <module>pando-runtime</module>
     <module>pando-testkit</module>
     <module>pando-campaigns</module>
     <module>pando-recipes</module>

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class OptionsReference {
     static final String PAGE = "docs/reference/configuration.md";
 
-    private static final String SOURCE = "pando-raft/src/main/java/dev/pando/RaftOptions.java";
+    private static final String SOURCE = "pando-runtime/src/main/java/dev/pando/RaftOptions.java";
 
     private static final String HEAD = """
         # Configuration

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that every public API type appears in a Java snippet under {@code docs}. */
 final class PublicTypesTest {
     private static final List<String> PACKAGES = List.of(
-            "pando-raft/src/main/java/dev/pando",
-            "pando-raft/src/main/java/dev/pando/json",
+            "pando-runtime/src/main/java/dev/pando",
+            "pando-runtime/src/main/java/dev/pando/json",
             "pando-recipes/src/main/java/dev/pando/recipes",
             "pando-rocksdb/src/main/java/dev/pando/rocksdb",
             "pando-service/src/main/java/dev/pando/service",

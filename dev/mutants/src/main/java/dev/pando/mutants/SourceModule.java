@@ -9,7 +9,7 @@ enum SourceModule {
     CORE("pando-core", "dev/pando/core"),
     STORAGE("pando-storage", "dev/pando/storage"),
     TRANSPORT("pando-transport", "dev/pando/transport"),
-    RAFT("pando-raft", "dev/pando"),
+    RAFT("pando-runtime", "dev/pando"),
     RECIPES("pando-recipes", "dev/pando/recipes"),
     SERVICE("pando-service", "dev/pando/service"),
     SQLITE("pando-sqlite", "dev/pando/sqlite"),

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 
 /** Checks how the command chooses the mutants of a change. No test here starts a mutant. */
 class MainTest {
-    private static final String SCREENING = "pando-raft/src/main/java/dev/pando/host/agent/Screening.java";
+    private static final String SCREENING = "pando-runtime/src/main/java/dev/pando/host/agent/Screening.java";
 
     @TempDir
     private Path folder;

@@ -21,7 +21,7 @@ final class PublishedJavadocTest {
 
     @Test
     void exactlyTheInternalPackagesAreOmitted() throws IOException {
-        for (String module : List.of("pando-storage", "pando-transport", "pando-raft", "pando-service")) {
+        for (String module : List.of("pando-storage", "pando-transport", "pando-runtime", "pando-service")) {
             Project project = project(module);
             assertThat(project.text(CONFIGURATION + "excludePackageNames").split(",", -1))
                     .containsExactlyInAnyOrderElementsOf(internalPackages(sources(project)));
