@@ -228,7 +228,6 @@ final class FleetAccessTest {
         assertThat(teamA.groups().list().toString()).contains("halted").doesNotContain("secret");
     }
 
-
     @Test
     void aDeniedRetryOfAnOperationHasAnUnknownOutcome() {
         Host host = hosts.get(0);

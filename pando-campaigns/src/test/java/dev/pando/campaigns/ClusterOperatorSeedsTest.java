@@ -2,9 +2,9 @@ package dev.pando.campaigns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.testkit.replay.Replay;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
+import dev.pando.testkit.replay.Replay;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

@@ -3,11 +3,11 @@ package dev.pando.campaigns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.pando.testkit.replay.Replay;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
+import dev.pando.testkit.replay.Replay;
 import dev.pando.testkit.trace.TraceText;
 import java.time.Duration;
 import java.util.List;

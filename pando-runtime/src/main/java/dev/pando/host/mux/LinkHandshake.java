@@ -1,9 +1,9 @@
 package dev.pando.host.mux;
 
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Verdict;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.bootstrap;
 
 import dev.pando.InvalidDataException;
-import dev.pando.core.membership.Descent;
 import dev.pando.core.configuration.ProtocolLevel;
+import dev.pando.core.membership.Descent;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeConfig;

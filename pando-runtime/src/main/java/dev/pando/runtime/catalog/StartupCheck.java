@@ -1,6 +1,5 @@
 package dev.pando.runtime.catalog;
 
-import dev.pando.RaftOptions;
 import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.core.configuration.Configuration;
 import dev.pando.core.feature.FeatureLevel;

@@ -36,7 +36,6 @@ final class OlderVersionsTest {
         comparison.compare(SELF, (peer, index) -> hasDiverged = true);
     }
 
-
     @Test
     void theChecksumsOfRecipesNeverChange() {
         Instance<byte[]> instance = new Instance<>(RECIPE)
@@ -57,9 +56,6 @@ final class OlderVersionsTest {
 
         assertThat(hasDiverged).isTrue();
     }
-
-
-
 
     @Test
     void theSuffixThatThePreviousReleaseAppendsToANameIsIgnored() {

@@ -240,7 +240,8 @@ final class LedgerApplication implements Application {
             each.ordinary.verify();
             each.transactional.verify();
             world.block(
-                    DELIVERY_TIMEOUT_NANOS, () -> each.transactional.undelivered().isEmpty());
+                    DELIVERY_TIMEOUT_NANOS,
+                    () -> each.transactional.undelivered().isEmpty());
             each.transactional.verifyReceipts(callers.size() == 1);
             if (hasJob) {
                 verifyJobRuns();

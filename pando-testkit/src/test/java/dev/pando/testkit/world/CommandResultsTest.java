@@ -1,7 +1,5 @@
 package dev.pando.testkit.world;
 
-import dev.pando.internal.command.ResultChunks;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
@@ -11,6 +9,7 @@ import dev.pando.Raft;
 import dev.pando.StateMachine;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.command.ResultChunks;
 import dev.pando.transport.Packet;
 import dev.pando.transport.testing.MemoryOptions;
 import java.io.InputStream;
@@ -18,6 +17,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -171,7 +171,8 @@ final class CommandResultsTest {
         requester.send(commands(large.opened(), 3, 1L));
         cluster.runFor(2_000);
 
-        assertThat(withWholeResults(requester.responses())).extracting(response -> response instanceof Packet.AppendRefused refused
+        assertThat(withWholeResults(requester.responses()))
+                .extracting(response -> response instanceof Packet.AppendRefused refused
                         ? refused.refusal().code() + " " + refused.firstSequence()
                         : "result " + ((Packet.CommandResults) response).firstSequence())
                 .containsExactlyInAnyOrder("result 1", "BUSY 3", "result 2");

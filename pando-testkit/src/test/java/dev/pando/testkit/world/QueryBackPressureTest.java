@@ -101,7 +101,13 @@ final class QueryBackPressureTest {
                 .mapToObj(i -> new Packet.Query(i, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[4 << 20]))
                 .toArray(Packet[]::new);
         Requester requester = Requester.sendFrom(client, roomy.leader(), queries);
-        roomy.runUntil(() -> requester.responses().stream().filter(QueryBackPressureTest::startsResponse).count() == queries.length, 60_000, "all responses");
+        roomy.runUntil(
+                () -> requester.responses().stream()
+                                .filter(QueryBackPressureTest::startsResponse)
+                                .count()
+                        == queries.length,
+                60_000,
+                "all responses");
         assertThat(queriesRun).isBetween(4, 5);
         assertThat(requester.responses())
                 .filteredOn(Packet.Refused.class::isInstance)

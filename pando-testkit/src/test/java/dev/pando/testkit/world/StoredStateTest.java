@@ -1,6 +1,5 @@
 package dev.pando.testkit.world;
 
-import dev.pando.core.configuration.ProtocolLevel;
 import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import dev.pando.FileStateMachine;
 import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -356,12 +356,13 @@ final class StoredStateTest {
     @CsvSource({"LINEARIZABLE", "LOCAL"})
     void followerWithOtherFilesReadsOnlyFromTheLeadersCheckpoint(Consistency consistency) {
         List<SimulatedMachine> members = older.growAtLevel(3, /* level= */ 2, StoredStateTest::withoutImport);
-for (SimulatedMachine host : members) {
-host.setBaseLevel(ProtocolLevel.BASELINE);
+        for (SimulatedMachine host : members) {
+            host.setBaseLevel(ProtocolLevel.BASELINE);
             older.restart(host, withImport(sumImportedBy(host)));
         }
         members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(20).toNanos()));
-        older.runUntil(() -> older.configuration(members.get(0)).level() == ProtocolLevel.BASELINE, 15_000, "the level");
+        older.runUntil(
+                () -> older.configuration(members.get(0)).level() == ProtocolLevel.BASELINE, 15_000, "the level");
         older.runFor(1_000);
         List<SimulatedMachine> followers = older.othersThan(older.leader());
         older.restart(followers.get(0), withImport(7));
@@ -376,12 +377,13 @@ host.setBaseLevel(ProtocolLevel.BASELINE);
     @Test
     void memberWithoutTheClustersFilesFailsItsFirstRead() {
         List<SimulatedMachine> members = older.growAtLevel(3, /* level= */ 2, StoredStateTest::withoutImport);
-for (SimulatedMachine host : members) {
-host.setBaseLevel(ProtocolLevel.BASELINE);
+        for (SimulatedMachine host : members) {
+            host.setBaseLevel(ProtocolLevel.BASELINE);
             older.restart(host, withImport(100));
         }
         members.forEach(host -> host.stallSnapshotsFor(Duration.ofSeconds(20).toNanos()));
-        older.runUntil(() -> older.configuration(members.get(0)).level() == ProtocolLevel.BASELINE, 15_000, "the level");
+        older.runUntil(
+                () -> older.configuration(members.get(0)).level() == ProtocolLevel.BASELINE, 15_000, "the level");
         SimulatedMachine follower = older.othersThan(older.leader()).get(0);
 
         older.restart(

@@ -1,6 +1,5 @@
 package dev.pando.testkit.world;
 
-import dev.pando.core.configuration.ProtocolLevel;
 import static dev.pando.testkit.world.JournalMachine.status;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
+import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

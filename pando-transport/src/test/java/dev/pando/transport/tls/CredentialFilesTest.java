@@ -1,8 +1,8 @@
 package dev.pando.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;

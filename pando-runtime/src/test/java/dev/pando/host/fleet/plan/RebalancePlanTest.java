@@ -1,14 +1,9 @@
 package dev.pando.host.fleet.plan;
 
-import dev.pando.host.fleet.metadata.Metadata;
-import dev.pando.host.fleet.protocol.Provenance;
-import dev.pando.host.fleet.protocol.HostDetails;
-import dev.pando.host.fleet.protocol.CallerScope;
-import dev.pando.host.fleet.metadata.Origin;
-import dev.pando.AccessStatus;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.AccessStatus;
 import dev.pando.Alarm;
 import dev.pando.RebalanceReport;
 import dev.pando.RebalanceReport.Action;
@@ -17,8 +12,13 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.host.fleet.metadata.Goal;
+import dev.pando.host.fleet.metadata.Metadata;
+import dev.pando.host.fleet.metadata.Origin;
+import dev.pando.host.fleet.protocol.CallerScope;
+import dev.pando.host.fleet.protocol.HostDetails;
 import dev.pando.host.fleet.protocol.HostInfo;
 import dev.pando.host.fleet.protocol.Hosts;
+import dev.pando.host.fleet.protocol.Provenance;
 import dev.pando.host.fleet.protocol.Request;
 import dev.pando.host.fleet.survey.Census;
 import dev.pando.host.fleet.survey.Survey;
@@ -79,9 +79,35 @@ final class RebalancePlanTest {
     }
 
     private static HostInfo standaloneHost(String address) {
-        HostDetails details = new HostDetails(true, 0, false, Origin.NONE, Optional.empty(), "", false, false, 0, AccessStatus.OFF, CallerScope.ADMINISTERS_FLEET);
+        HostDetails details = new HostDetails(
+                true,
+                0,
+                false,
+                Origin.NONE,
+                Optional.empty(),
+                "",
+                false,
+                false,
+                0,
+                AccessStatus.OFF,
+                CallerScope.ADMINISTERS_FLEET);
         Provenance provenance = new Provenance(0, false, false, List.of(), Optional.empty(), "");
-        return new HostInfo(address, new MemberId(9, 9), /* electionTimeoutMs= */ 1, Metadata.EMPTY.lineage(), /* isEnrolled= */ false, /* problem= */ "", /* hasQuorum= */ false, List.of(), /* zone= */ "", /* condition= */ "ok", /* replicas= */ 1, /* freeSlots= */ 9, Optional.of(details), Optional.of(provenance), Optional.empty());
+        return new HostInfo(
+                address,
+                new MemberId(9, 9),
+                /* electionTimeoutMs= */ 1,
+                Metadata.EMPTY.lineage(),
+                /* isEnrolled= */ false,
+                /* problem= */ "",
+                /* hasQuorum= */ false,
+                List.of(),
+                /* zone= */ "",
+                /* condition= */ "ok",
+                /* replicas= */ 1,
+                /* freeSlots= */ 9,
+                Optional.of(details),
+                Optional.of(provenance),
+                Optional.empty());
     }
 
     private static Survey surveyWith(RosterEntry other) {
