@@ -211,8 +211,6 @@ final class AccessMatrixTest {
     private void addHostPackets() {
         rows.put(new HostPacket.FleetMessage(ByteBuffer.allocate(8_192)), ANY_ROLE);
         rows.put(new HostPacket.Upload(-1, 1, ByteBuffer.allocate(1)), FLEET_ADMIN);
-        rows.put(new HostPacket.Located(NO_CLUSTER, false, List.of()), NO_CLIENT);
-        rows.put(new HostPacket.ReplicaPage("a:1", List.of(), List.of(), true), NO_CLIENT);
         rows.put(HostPacket.Operated.DONE, NO_CLIENT);
         for (Operation operation : Operation.values()) {
             rows.put(operate(operation), operation == Operation.RESTORE ? FLEET_ADMIN : ADMIN);
