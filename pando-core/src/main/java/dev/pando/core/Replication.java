@@ -3,6 +3,7 @@ package dev.pando.core;
 import dev.pando.core.configuration.Quorum;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.core.message.Message.AppendRequest;
@@ -317,6 +318,6 @@ final class Replication {
                 entries,
                 log.commitIndex(),
                 leader.round,
-                leader.leaseRound == 0));
+                leader.leaseRound == 0 && state.configuration().level() >= FeatureLevel.LEASE_FREE_REQUESTS));
     }
 }

@@ -15,6 +15,9 @@ public final class FeatureLevel {
     /** Configurations list the cluster's state machines. */
     public static final int MACHINE_CATALOG = 2;
 
+    /** The leader marks the append requests that cannot grant it a read lease. */
+    public static final int LEASE_FREE_REQUESTS = 2;
+
     /** The leader replaces a bad command by a rejection entry. */
     public static final int REJECTION_ENTRIES = 2;
 
