@@ -263,8 +263,10 @@ final class ReadinessCheck {
                     Readiness.State.NO_QUORUM, "This member cannot reach the leader, " + leader.brief() + ".");
         }
         Readiness stuck = health.stuck();
-        boolean isLeftToCaller = stuck == null || stuck.state() == Readiness.State.INCOMPATIBLE;
-        return isLeftToCaller ? Readiness.READY : stuck; // the caller's own check of an incompatibility is current
+        if (stuck == null || stuck.state() == Readiness.State.INCOMPATIBLE) {
+            return Readiness.READY; // the caller checks for an incompatibility itself, and so sees its end at once
+        }
+        return stuck;
     }
 
     /**
