@@ -62,12 +62,9 @@ final class NullArgumentsTest {
         walk(TlsOptions.class, TlsOptions.of(dir, dir, dir));
         walk(KeyStoreFile.class, KeyStoreFile.of(dir, new char[0]));
 
-        // The records' constructors take a null expectedName, alias and keyPassword, which select the defaults.
+        // The record's constructor takes a null alias and keyPassword, which select the defaults.
         assertThat(accepted)
-                .containsExactly(
-                        "dev.pando.transport.TlsOptions #3",
-                        "dev.pando.transport.KeyStoreFile #2",
-                        "dev.pando.transport.KeyStoreFile #3");
+                .containsExactly("dev.pando.transport.KeyStoreFile #2", "dev.pando.transport.KeyStoreFile #3");
         assertThat(dir).isEmptyDirectory();
     }
 

@@ -75,7 +75,7 @@ public final class Quota {
     }
 
     private Usage change(QuotaChange change) {
-        submit.apply(change);
+        Object unused = submit.apply(change);
         return usage();
     }
 

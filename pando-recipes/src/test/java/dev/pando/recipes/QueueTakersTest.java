@@ -57,13 +57,8 @@ final class QueueTakersTest {
                         return proxy;
                     }
                     calls.add(new Call(args[0], new CompletableFuture<>()));
-                    CompletableFuture<Object> response = calls.getLast().response;
-                    return method.getName().equals("read") ? failLikeTheFirstRelease() : response;
+                    return calls.getLast().response;
                 });
-    }
-
-    private static Object failLikeTheFirstRelease() {
-        throw new NotDoneException("That was not written here: java.io.IOException: A queue has no command 108.");
     }
 
     private void pass(Duration time) {
@@ -144,20 +139,5 @@ final class QueueTakersTest {
         expectTake().complete(taken(FIRST));
         expect(new QueueCommand.UndoTake(FIRST.token())).completeExceptionally(new NotDoneException("Needs level 2."));
         assertThat(calls).extracting(Call::request).containsExactly(new QueueCommand.GiveBack(FIRST.token()));
-    }
-
-    @Test
-    void aMemberOfTheFirstReleaseIsNamedAsTheCauseOfMissingDeadLetters() {
-        String message = "A member runs a version of Pando that has no dead letters. Upgrade all members.";
-        assertThatThrownBy(() -> queue.deadLetters(0, 1))
-                .isInstanceOf(NotDoneException.class)
-                .hasMessage(message);
-
-        CompletableFuture<List<QueueItem>> page = queue.deadLettersAsync(0, 1);
-        calls.getLast().response.completeAsync(QueueTakersTest::failLikeTheFirstRelease, Runnable::run);
-        assertThatThrownBy(page::join)
-                .cause()
-                .isInstanceOf(NotDoneException.class)
-                .hasMessage(message);
     }
 }

@@ -28,14 +28,14 @@ public record SchemaFacts(
     public static final String OBJECTS =
             "(SELECT 'main' AS db, * FROM main.sqlite_schema UNION ALL SELECT 'temp', * FROM sqlite_temp_schema)";
 
-    private static final String FLAGS = """
+    private static final String FLAGS = String.format(Locale.ROOT, """
             SELECT max(sql LIKE '%%deferred%%') AS has_deferred_keys,
                 max(sql LIKE '%%last_insert_rowid%%') AS reads_last_row_id,
                 max(sql LIKE '%%fail%%') AS has_or_fail,
                 max(name GLOB 'sqlite_stat*') AS has_statistics,
                 max(db = 'temp' AND name NOT GLOB '%1$s*') AS has_temporary_objects,
                 max(type = 'trigger' AND name NOT GLOB '%1$s*') AS has_triggers
-            FROM %2$s""".formatted(KeyTriggers.PREFIX, OBJECTS);
+            FROM %2$s""", KeyTriggers.PREFIX, OBJECTS);
 
     private static final String VIRTUAL_TABLES =
             "SELECT name, sql FROM " + OBJECTS + " WHERE type = 'table' AND rootpage = 0";
