@@ -66,7 +66,7 @@ public final class ServiceUpgradeCheck implements Check {
                 restarted.request("lead");
                 writeThrough(restarted);
             }
-            members.expectOfAll("level", reference.request("level"));
+            members.expectOfAll("level", List.of(Integer.toString(heldLevel)));
             members.expectOfAll("alarms", List.of("[]"));
         }
 
