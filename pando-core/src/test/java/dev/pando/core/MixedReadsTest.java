@@ -8,6 +8,7 @@ import static dev.pando.core.Fixture.appended;
 import static dev.pando.core.Fixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.message.Message.AppendRequest;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,7 @@ final class MixedReadsTest {
     private static final long TERM = 2;
     private static final long COMMIT_INDEX = 2;
 
-    private final Member leader = Member.leading(voters(A, B, C));
+    private final Member leader = Member.leading(voters(A, B, C).atLevel(FeatureLevel.LEASE_FREE_REQUESTS));
 
     /** Every sequence of three reads: L takes a lease, and Q needs only a quorum. */
     static List<String> reads() {
