@@ -18,7 +18,7 @@ public record Browse(Kind kind, String text, List<String> prefix, String after, 
     /** How long a request may run. */
     public static final int TIMEOUT_SECONDS = 5;
 
-    /** Marks a position before which to continue. A further component would make a member of release 0.6 fail. */
+    /** Marks a position before which to continue. A member of release 0.7 rejects a further component. */
     private static final String BACKWARD = "before:";
 
     public enum Kind {

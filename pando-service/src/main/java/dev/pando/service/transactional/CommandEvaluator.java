@@ -214,7 +214,6 @@ final class CommandEvaluator<W> {
     }
 
     private Effect fault(TransactionBatch batch, HandlerRun run, RequestType type, Throwable cause, boolean isLimit) {
-        // The HTTP servers of release 0.6 recognize a failure by this sentence.
         String summary = "The " + type + " of " + service + " failed, and changed nothing.";
         String reason = isLimit ? cause.getMessage() : "Cause: " + Causes.describe(cause, type.type());
         batch.leader.logError(summary, cause);

@@ -36,9 +36,7 @@ final class TableRows {
         List<String> primaryKey = columns("WHERE pk > 0 ORDER BY pk");
         List<String> order = order();
         restrictTo(primaryKey.isEmpty() ? order : primaryKey);
-        // Release 0.6 counts the rows of a table too.
-        boolean isCounted = order.isEmpty() || request.position().matches("[0-9]{1,15}");
-        return isCounted ? readCounted() : readKeyed(order);
+        return order.isEmpty() ? readCounted() : readKeyed(order);
     }
 
     private List<String> columns(String clauses) throws SQLException {
