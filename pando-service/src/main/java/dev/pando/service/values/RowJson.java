@@ -21,13 +21,17 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the values of a table as JSON. It stores a value exactly or fails, and keeps the fields that only another release knows. Thread-safe.
+ * Writes and reads the values of a table as JSON. It stores a value exactly or fails, and keeps the fields that only
+ * another release knows. Thread-safe.
  */
 public final class RowJson<V> {
     /** Holds the unknown fields while this thread decodes. An attribute would cost a reader for each row. */
     private static final ThreadLocal<@Nullable List<Field>> UNKNOWN = new ThreadLocal<>();
 
-    /** How many values of a certain type are compared with their copies. Only that shows what its constructors do. */
+    /**
+     * How many values are read back and compared even if their type is one of the {@link CertainTypes}. Such a type may
+     * still have a constructor that changes its arguments, and only a comparison shows that.
+     */
     private static final int TRIED_VALUES = 16;
 
     private final Class<V> type;
@@ -45,7 +49,7 @@ public final class RowJson<V> {
     private final ValueComparison comparison;
     private final DecodedSize decodedSize;
 
-    /** See {@link CertainTypes}. */
+    /** Whether the mapper is the default one, and the type is one of the {@link CertainTypes}. */
     private final boolean isCertain;
 
     private final AtomicInteger triedValues = new AtomicInteger();

@@ -35,15 +35,18 @@ import java.util.TimeZone;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores values that JSON holds only with help, or not at all. */
+/**
+ * Checks that {@link RowJson} reads back exactly the value that it wrote, or else fails and names the field.
+ * {@code JsonType.newMapper()} is the default mapper, and a plain {@code ObjectMapper} plays an application's custom
+ * one.
+ */
 @SuppressWarnings("JavaUtilDate") // an application's values may hold dates
 final class ExactValuesTest {
     record Seats(BitSet sold) {}
@@ -98,7 +101,7 @@ final class ExactValuesTest {
         @Override
         public String toString() {
             synchronized (lock) {
-                return name + failures + cached;
+                return name + ", failures=" + failures + ", cached=" + cached;
             }
         }
     }
@@ -127,6 +130,7 @@ final class ExactValuesTest {
         return json.decode(json.encode(value)).value();
     }
 
+    /** Decodes JSON that is written with single quotes. */
     private static <V> V read(Class<V> type, String stored) {
         return new RowJson<>(type, JsonType.newMapper())
                 .decode(stored.replace('\'', '"').getBytes(UTF_8))
@@ -201,12 +205,12 @@ final class ExactValuesTest {
     }
 
     @Test
-    void fieldWithAFormatOfItsOwnIsTrusted() {
+    void fieldWithACustomFormatMayLosePrecision() {
         assertThat(copyOf(new Day(new Date(5)), JsonType.newMapper()).date).hasTime(0);
     }
 
     @Test
-    void privateFieldThatAnOwnMapperWouldLoseIsWrittenOnlyIfItHasChanged() {
+    void privateFieldThatACustomMapperWouldLoseIsWrittenOnlyIfItHasChanged() {
         RowJson<Account> json = new RowJson<>(Account.class, new ObjectMapper());
         Account account = new Account();
         assertThat(json.encode(account)).asString(UTF_8).isEqualTo("{\"name\":\"ann\"}");
@@ -214,11 +218,11 @@ final class ExactValuesTest {
         account.failures = 3;
         account.cached = 9;
 
-        assertThat(json.decode(json.encode(account)).value()).hasToString("ann30");
+        assertThat(json.decode(json.encode(account)).value()).hasToString("ann, failures=3, cached=0");
     }
 
     @Test
-    void rowsOfTheEarlierFormsStillRead() {
+    void rowsInEarlierFormatsAreStillReadable() {
         assertThat(read(Seats.class, "{'sold':{}}").sold).isEqualTo(new BitSet());
         assertThat(read(Times.class, "{'stamp':5}").stamp).hasTime(5);
         assertThat(read(Numbers.class, "{'whole':3.0,'large':'12','single':0.1,'real':1.9400994884341945E25}"))
@@ -227,40 +231,41 @@ final class ExactValuesTest {
     }
 
     @Test
-    void addedOptionalsAreEmptyInAClass() {
+    void optionalFieldsThatTheRowLacksAreEmptyInAPlainClass() {
         assertThat(read(Person.class, "{'name':'ann'}"))
                 .extracting(person -> person.name, person -> person.phone, person -> person.age)
                 .containsExactly("ann", Optional.empty(), OptionalInt.empty());
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "whole':2.75",
-                "whole':'007'",
-                "whole':''",
-                "whole':null",
-                "flag':null",
-                "list':[null]",
-                "large':1e30",
-                "small':200",
-                "huge':2.5",
-                "single':0.123456789012",
-                "single':1e60",
-                "real':9007199254740993",
-                "list':[1.5]",
-                "size':1",
-                "size':'1'",
-                "flag':5"
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"', // keeps the single quotes in the JSON
+            value = {
+                "whole | 2.75",
+                "whole | '007'",
+                "whole | ''",
+                "whole | null",
+                "flag | null",
+                "list | [null]",
+                "large | 1e30",
+                "small | 200",
+                "huge | 2.5",
+                "single | 0.123456789012",
+                "single | 1e60",
+                "real | 9007199254740993",
+                "list | [1.5]",
+                "size | 1",
+                "size | '1'",
+                "flag | 5"
             })
-    void readFailsInsteadOfGuessing(String field) {
-        assertThatThrownBy(() -> read(Numbers.class, "{'" + field + "}"))
-                .hasMessageContainingAll(
-                        "Numbers." + field.substring(0, field.indexOf('\'')), "restore it or widen it");
+    void storedValueThatDoesNotFitItsFieldFailsTheRead(String field, String json) {
+        assertThatThrownBy(() -> read(Numbers.class, "{'" + field + "':" + json + "}"))
+                .hasMessageContainingAll("Numbers." + field, "restore it or widen it");
     }
 
     @Test
-    void mapperThatWritesPositionsStillReadsThem() {
+    void mapperThatWritesEnumsAsOrdinalsStillReadsThem() {
         ObjectMapper positional = new ObjectMapper().enable(SerializationFeature.WRITE_ENUMS_USING_INDEX);
 
         assertThat(copyOf(new Numbers(0, 0, (byte) 0, null, 0, 0, null, Size.LARGE, true), positional).size)
@@ -276,10 +281,13 @@ final class ExactValuesTest {
     }
 
     @Test
-    void listThatHasChangedSinceItsConstructorsCheckIsNeverStored() {
+    void recordWhoseListWasChangedToFailItsConstructorIsNeverStored() {
         RowJson<Basket> json = new RowJson<>(Basket.class, JsonType.newMapper());
         Basket basket = new Basket(new ArrayList<>(List.of("tea")));
-        IntStream.range(0, 100).forEach(times -> json.encode(basket));
+        // RowJson reads back only the first values of such a simple type. Get past those, to test its fast path.
+        for (int i = 0; i < 100; i++) {
+            json.encode(basket);
+        }
 
         basket.items.add("jam");
 
