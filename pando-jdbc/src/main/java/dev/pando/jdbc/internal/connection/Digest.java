@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The SHA-256 of results that the application has seen. One thread uses it. */
+/** Computes the SHA-256 of a {@link StepResult}, so that it can be compared without being kept. One thread uses it. */
 final class Digest {
     private final MessageDigest sha256;
 

@@ -139,7 +139,7 @@ final class Draft implements Drafter {
             attempt.yieldToCommits(); // a result that is too large for the heap can still stream from a snapshot
         }
         workNanos += database.environment.nowNanos() - startNanos;
-        steps.add(new Seen(step, dateMs, outcome.remember()), step);
+        steps.add(new Seen(step, dateMs, outcome.matcher()), step);
         return outcome;
     }
 

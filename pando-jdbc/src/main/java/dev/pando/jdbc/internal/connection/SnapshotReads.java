@@ -6,8 +6,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction's reads before its first write. They stream from one snapshot, and nothing notes their results. Only if
- * the transaction later writes on another state, this class repeats them on both. One thread uses it at a time.
+ * A transaction's reads before its first write. They stream from one snapshot, and their results are not kept. If the
+ * transaction later writes on a newer state, this class repeats the reads on both states and compares the results. One
+ * thread uses it at a time.
  */
 final class SnapshotReads {
     private final History<Step<?>> reads = new History<>();
@@ -63,7 +64,9 @@ final class SnapshotReads {
         return true;
     }
 
-    /** Gives the snapshot back. The reads then hold only on its own state. */
+    /**
+     * Releases the snapshot. The reads can then no longer be compared, so {@link #holdAt} accepts only their own state.
+     */
     void end() {
         if (snapshot != null) {
             snapshot.removeUser();

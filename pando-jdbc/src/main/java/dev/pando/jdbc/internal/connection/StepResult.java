@@ -12,11 +12,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 
-/** What a {@link Step} has returned or thrown. Exactly one component is null. */
+/**
+ * What a {@link Step} has returned or thrown. Exactly one component is null.
+ *
+ * <p>If other transactions commit while a transaction is open, it runs its steps again on the newer state. It can
+ * continue only if each step has the result that the application has already seen, so results must be comparable.
+ */
 record StepResult<T>(@Nullable T value, @Nullable SQLException error) {
     private static final int MAX_SMALL_COLUMNS = 2;
 
-    /** The application sees an error too, so an error counts as a result. */
+    /** Runs a step. An error counts as a result, because the application sees it too. */
     static <T> StepResult<T> of(Step<T> step, StatementPool pool, Backend backend) {
         try {
             return new StepResult<>(step.run(pool, backend), null);
@@ -32,7 +37,10 @@ record StepResult<T>(@Nullable T value, @Nullable SQLException error) {
         return Objects.requireNonNull(value);
     }
 
-    /** Returns whether the error, if there is one, follows from the data, and not from a limit or a fault. */
+    /**
+     * Returns whether the result depends only on the data. It does not if the step hit a fault of this member or a size
+     * limit, or if its transaction was rolled back.
+     */
     boolean isRepeatable() {
         return error == null
                 || (!Fault.of(error).isOfMember()
@@ -40,13 +48,20 @@ record StepResult<T>(@Nullable T value, @Nullable SQLException error) {
                         && !(error instanceof SQLTransactionRollbackException));
     }
 
-    /** Returns whether the application can see no difference. Equal values need no hash, but blobs are never equal. */
+    /** Returns whether the application can see no difference between the two results. */
     boolean isSameAs(StepResult<?> other) {
-        return (value != null && value.equals(other.value)) || digest().equals(other.digest());
+        if (value != null && value.equals(other.value)) {
+            return true;
+        }
+        // Unequal values may still have the same content, because equals compares blobs by identity.
+        return digest().equals(other.digest());
     }
 
-    /** Returns a test for later outcomes that needs little memory. Most are never tested, so a small one is not hashed. */
-    Predicate<StepResult<?>> remember() {
+    /**
+     * Returns a predicate for whether a later result is the same as this one. To save memory, it keeps only the digest
+     * of a large result. It keeps a small result itself, which saves hashing: most results are never compared.
+     */
+    Predicate<StepResult<?>> matcher() {
         if (isSmall()) {
             return this::isSameAs;
         }
@@ -54,6 +69,7 @@ record StepResult<T>(@Nullable T value, @Nullable SQLException error) {
         return later -> later.digest().equals(digest);
     }
 
+    /** Returns whether this is a statement's result with no result set, or with one short row of numbers. */
     private boolean isSmall() {
         Object result = value instanceof Step.Written written ? written.result() : value;
         if (!(result instanceof Backend.Result plain)) {
@@ -68,7 +84,7 @@ record StepResult<T>(@Nullable T value, @Nullable SQLException error) {
                 && rows.values().get(0).stream().allMatch(Number.class::isInstance);
     }
 
-    /** Returns a hash of everything that the application can see of this outcome. */
+    /** Returns a hash of everything that the application can see of this result. */
     String digest() {
         Digest digest = new Digest();
         digest.add(error == null ? value : Arrays.asList("error", error.getErrorCode(), error.getMessage()));
