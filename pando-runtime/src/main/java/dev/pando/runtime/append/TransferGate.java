@@ -24,7 +24,10 @@ final class TransferGate {
         return !transfers.isEmpty();
     }
 
-    /** Starts a transfer at once if this leadership has had no side task. Otherwise a batch may hold a task's results. */
+    /**
+     * Starts a transfer at once if this leadership has had no side task. Otherwise the transfer waits for
+     * {@link #openIfSettled}, even if no task is running, because a batch in flight may still hold a task's results.
+     */
     void add(Runnable transfer) {
         if (!isWaiting()) {
             ticksLeft = maxTicks;
