@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
+/** Checks the command-line arguments that {@link Replay} prints, with which a user repeats a simulation. */
 final class ReplayTest {
     private static final SimulationOptions DEFAULT = SimulationOptions.DEFAULT;
 
@@ -32,7 +33,8 @@ final class ReplayTest {
         assertThat(arguments(DEFAULT.faultTime(Duration.ofSeconds(100)))).isEqualTo("--seed 7 --seconds 100");
         assertThat(arguments(DEFAULT.operationsPerSecond(5))).isEqualTo("--seed 7 --operations-per-second 5");
         assertThat(arguments(DEFAULT.logUse(LogUse.MACHINES))).isEqualTo("--seed 7 --log machines");
-        assertThat(arguments(DEFAULT.plan(new PlanLimits(2, new TreeSet<>(List.of(9, 3)), 17))))
+        assertThat(arguments(DEFAULT.plan(
+                        new PlanLimits(/* members= */ 2, new TreeSet<>(List.of(9, 3)), /* operations= */ 17))))
                 .isEqualTo("--seed 7 --only-members 2 --operations 17 --only-faults 3,9");
         assertThat(arguments(DEFAULT.plan(new PlanLimits(0, new TreeSet<>(), Integer.MAX_VALUE))))
                 .isEqualTo("--seed 7 --only-faults none");
@@ -50,8 +52,7 @@ final class ReplayTest {
     @Test
     void frequentKindsAreListed() {
         assertThat(arguments(DEFAULT.often(FaultKind.MEMBERSHIP)))
-                .isEqualTo(
-                        "--seed 7 --often" + " join,leave,wipe,transfer,remove,remove-dead,reconfigure,replace,move");
+                .isEqualTo("--seed 7 --often join,leave,wipe,transfer,remove,remove-dead,reconfigure,replace,move");
     }
 
     @Test

@@ -16,10 +16,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a leader tells a service about the members, without any command. The election timeout is one second. */
+/**
+ * Checks the {@link Attendance} that a leader shows a service: whether each member is responsive, unresponsive or gone.
+ * A change makes the leader evaluate a batch even without a command. The election timeout is one second.
+ */
 @Tag("extended")
 final class AttendanceTest extends EvaluationScenario {
-    /** The attendance of each batch, on any leader. */
+    /** The attendance that the test's service, {@link #list}, has seen in each batch, on any leader. */
     private final List<Attendance> seen = new ArrayList<>();
 
     AttendanceTest() {
@@ -106,8 +109,8 @@ final class AttendanceTest extends EvaluationScenario {
     void memberWhoseConnectionsReopenAtOnceIsNeverGone() {
         for (int i = 0; i < 10; i++) {
             cluster.resetConnections(leader, List.of(second));
-            cluster.runFor(55); // long enough for one rejected attempt
-            cluster.network().resetConnections(leader.host(), second.host(), false);
+            cluster.runFor(55); // long enough for one refused connection attempt
+            cluster.allowConnections(leader, List.of(second));
             cluster.await(submit(leader, "command"));
             cluster.runFor(2_000);
         }
@@ -116,10 +119,10 @@ final class AttendanceTest extends EvaluationScenario {
     }
 
     @Test
-    void newLeaderIgnoresRejectionsFromBeforeItsTerm() {
+    void newLeaderIgnoresConnectionsThatWereRefusedBeforeItsTerm() {
         cluster.resetConnections(second, List.of(third));
         cluster.runFor(10_000);
-        cluster.network().resetConnections(second.host(), third.host(), false);
+        cluster.allowConnections(second, List.of(third));
         cluster.await(transfer(leader, second));
         cluster.runFor(2_000);
 
@@ -127,18 +130,21 @@ final class AttendanceTest extends EvaluationScenario {
     }
 
     @Test
-    void memberThatHasMovedIsPresentAtItsNewAddressEvenBeforeThatIsListed() {
+    void movedMemberIsPresentAtItsNewAddressEvenBeforeTheMembershipListsIt() {
         String oldAddress = third.address();
         third.kill();
         awaitPresence(third, GONE, 500);
         third.move();
         seen.clear();
-        assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
+        assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of()))
+                .as("the failure to start")
+                .isNull();
         for (int i = 0; i < 200; i++) {
             cluster.await(submit(leader, "command"));
             cluster.runFor(10);
         }
 
+        // For a while the member is present under its old address. It must then be present under the new one too.
         assertThat(seen)
                 .filteredOn(members -> members.at(oldAddress) != GONE)
                 .isNotEmpty()
@@ -156,6 +162,7 @@ final class AttendanceTest extends EvaluationScenario {
     @Test
     void serviceThatIgnoresTheAttendanceGetsNoBatchForIt() {
         List<Long> terms = new ArrayList<>();
+        // Replaces the constructor's callback, so the service no longer calls watchAttendance.
         list.beforeEachBatch(batch -> terms.add(batch.basis().term()));
         cluster.await(transfer(leader, second));
         cluster.runFor(2_000);

@@ -149,7 +149,7 @@ final class EvaluationSafetyTest extends EvaluationScenario {
             submitAndWait(second, "c");
             cluster.resetConnections(second, List.of(leader));
             cluster.runFor(100);
-            cluster.network().resetConnections(second.host(), leader.host(), false);
+            cluster.allowConnections(second, List.of(leader));
             cluster.runFor(10_000);
         });
 

@@ -155,7 +155,7 @@ final class FastFailoverTest {
         for (SimulatedMachine follower : followers) {
             cluster.resetConnections(leader, List.of(follower));
             cluster.runFor(forMillis); // less than a timeout if the leader needs this follower for its quorum
-            cluster.network().resetConnections(leader.host(), follower.host(), false);
+            cluster.allowConnections(leader, List.of(follower));
             cluster.await(submit(follower));
         }
         assertThat(followers).allSatisfy(machine -> assertThat(term(machine)).isEqualTo(term));

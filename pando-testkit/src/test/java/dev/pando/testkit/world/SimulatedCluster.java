@@ -280,9 +280,16 @@ final class SimulatedCluster implements SimulatedMachine.Owner {
         others.forEach(other -> network().cutBoth(machine.host(), other.host()));
     }
 
-    /** Makes a firewall reset and refuse all connections between one host and others. */
+    /**
+     * Makes a firewall reset and refuse all connections between one host and others, until {@link #allowConnections}.
+     */
     void resetConnections(SimulatedMachine machine, List<SimulatedMachine> others) {
-        others.forEach(other -> network().resetConnections(machine.host(), other.host(), true));
+        others.forEach(other -> network().resetConnections(machine.host(), other.host(), /* isResetting= */ true));
+    }
+
+    /** Removes the firewall of {@link #resetConnections}. */
+    void allowConnections(SimulatedMachine machine, List<SimulatedMachine> others) {
+        others.forEach(other -> network().resetConnections(machine.host(), other.host(), /* isResetting= */ false));
     }
 
     /** Lets time pass until the future is done, and returns how many milliseconds that took. */
