@@ -232,7 +232,7 @@ final class FleetMembershipTest {
         added.setJoin(other);
         added.start();
         fleet.passSeconds(8);
-        assertThat(fleet.site.await(fleet.via(one).merge(added.address()))).isFalse();
+        fleet.assertFails(fleet.via(one).merge(added.address()));
         fleet.passSeconds(8);
         assertThat(isInFleetOf(added, one)).isFalse();
     }

@@ -27,11 +27,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks what happens when the old hosts appear after a move or a recovery, for each thing that the operator can have
- * declared: that they are given up, that the new host is a clone, or nothing.
+ * Checks what happens when the old hosts return after their data was moved to, or recovered on, new hosts. The data
+ * then exists on two <i>sides</i>. The host whose disk was copied is the <i>original</i> of the copy. The package
+ * comment defines fleet, recovery and rebuild.
  *
- * <p>A {@link ScriptedFleet} begins with one group, a set of numbers that contains 1. {@code write(host, 2)} adds 2
- * through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ * <p>The operator can <i>declare</i> that the old hosts are <i>given up</i> ({@code give-up-old}), so that they must
+ * stop serving, or that the copy is an independent <i>clone</i>. Without a declaration, both sides may serve, and they
+ * then raise the <i>alarm</i> {@code RECOVERY_CONFLICT}. A <i>fenced</i> host runs no replica of the group.
+ *
+ * <p>A {@link ScriptedFleet} begins with the hosts a, b and c, and one group, a set of numbers that contains 1.
+ * {@code write(host, 2)} adds 2 through that host. {@code read(host)} returns the set, such as "{1, 2}", or "an error".
+ * {@code via(host)} sends an operator's command to a running host, and {@code disks} changes a data directory directly.
  */
 @Tag("slow")
 final class OldAndNewSideTest {
@@ -65,12 +71,12 @@ final class OldAndNewSideTest {
         assertThat(fleet.failureOfRead(old, fresh)).contains(old.address(), fresh.address(), "give-up-old");
     }
 
-    private void assertOnlyNewSideServes(OperatedHost fresh, String data, OperatedHost... old) {
+    private void assertOnlyOneSideServes(OperatedHost serving, String data, OperatedHost... stopped) {
         fleet.passSeconds(8);
-        assertThat(old).noneMatch(host -> host.member(GROUP).isPresent());
-        assertThat(old).noneMatch(OperatedHost::hasAlarm);
-        assertThat(fleet.read(fresh)).isEqualTo(data);
-        assertThat(fleet.troubles(fresh)).doesNotContain(RECOVERY_CONFLICT);
+        assertThat(stopped).noneMatch(host -> host.member(GROUP).isPresent());
+        assertThat(stopped).noneMatch(OperatedHost::hasAlarm);
+        assertThat(fleet.read(serving)).isEqualTo(data);
+        assertThat(fleet.troubles(serving)).doesNotContain(RECOVERY_CONFLICT);
     }
 
     // One moved host
@@ -100,7 +106,7 @@ final class OldAndNewSideTest {
         fleet.assertThroughout(() -> assertThat(Stream.of(a, moved).flatMap(host -> host.member(GROUP).stream()))
                 .hasSizeLessThan(2));
 
-        assertOnlyNewSideServes(moved, "{1}", a);
+        assertOnlyOneSideServes(moved, "{1}", a);
         assertThat(isFenced(moved)).isFalse();
         // The original has acknowledged entries since the copy was taken, so Raft refuses the copy's replica.
         assertThat(fleet.troubles(moved)).contains(REPLICA_FAILED);
@@ -148,9 +154,8 @@ final class OldAndNewSideTest {
         start(a, moved[1]);
 
         assertBothServeWithAlarm(a, "{1}", moved[1], "{1, 2}");
-        assertThat(fleet.site.await(fleet.viaAll(a, moved[1]).giveUpOld())).isFalse();
-        assertThat(fleet.site.await(fleet.viaAll(a, moved[1]).ensure(List.of("other"), 1)))
-                .isFalse();
+        fleet.assertFails(fleet.viaAll(a, moved[1]).giveUpOld());
+        fleet.assertFails(fleet.viaAll(a, moved[1]).ensure(List.of("other"), /* replicas= */ 1));
 
         stop(a, b, c);
         fleet.passSeconds(6);
@@ -173,7 +178,7 @@ final class OldAndNewSideTest {
             fleet.assertSucceeds(fleet.via(moved[0]).giveUpOld());
         }
 
-        assertOnlyNewSideServes(moved[2], "{1, 2}", a, b, c);
+        assertOnlyOneSideServes(moved[2], "{1, 2}", a, b, c);
         assertThat(fleet.troubles(moved[0])).isEmpty();
     }
 
@@ -190,7 +195,7 @@ final class OldAndNewSideTest {
         images.forEach(image -> fleet.disks.install(image, image.source()));
         start(a, b, c);
 
-        assertOnlyNewSideServes(moved[0], "{1, 2}", a, b, c);
+        assertOnlyOneSideServes(moved[0], "{1, 2}", a, b, c);
         assertThat(fleet.troubles(moved[0])).isEmpty();
     }
 
@@ -201,7 +206,7 @@ final class OldAndNewSideTest {
 
         fleet.assertSucceeds(fleet.via(b).giveUpOld());
 
-        assertOnlyNewSideServes(a, "{1}", moved);
+        assertOnlyOneSideServes(a, "{1}", moved);
     }
 
     /** The host that stays behind is a member on both sides. */
@@ -249,7 +254,7 @@ final class OldAndNewSideTest {
 
         start(a);
         assertBothServeWithAlarm(b, "{1}", copy, "{1, 2}");
-        assertThat(fleet.site.await(fleet.via(b).giveUpOld())).isFalse();
+        fleet.assertFails(fleet.via(b).giveUpOld());
 
         stop(a);
         fleet.passSeconds(8);
@@ -262,6 +267,7 @@ final class OldAndNewSideTest {
         assertThat(fleet.troubles(a)).isEmpty();
     }
 
+    /** @param command the command with which the operator gives up the old hosts */
     @ParameterizedTest
     @ValueSource(strings = {"recover", "rebuild-fleet", "give-up-old", "merge"})
     void givenUpFleetStopsAlthoughItsOriginalHasAQuorum(String command) {
@@ -285,7 +291,7 @@ final class OldAndNewSideTest {
             fleet.assertSucceeds(command.equals("merge") ? commands.merge(b.address()) : commands.giveUpOld());
         }
 
-        assertOnlyNewSideServes(copy, "{1, 2}", a, b, c);
+        assertOnlyOneSideServes(copy, "{1, 2}", a, b, c);
         assertThat(fleet.read(b)).isEqualTo("{1, 2}");
     }
 
@@ -335,7 +341,7 @@ final class OldAndNewSideTest {
         rebuildOnCopy(/* givesUpOld= */ true);
         start(a);
 
-        assertThat(fleet.site.await(fleet.via(a).giveUpOld())).isFalse();
+        fleet.assertFails(fleet.via(a).giveUpOld());
 
         assertThat(isFenced(a)).isTrue();
     }
@@ -373,18 +379,18 @@ final class OldAndNewSideTest {
 
         fleet.assertSucceeds(fleet.via(copy).adopt(GROUP, rejected.cluster().orElseThrow()));
 
-        assertOnlyNewSideServes(copy, "{1}", a, b, c);
+        assertOnlyOneSideServes(copy, "{1}", a, b, c);
     }
 
     @Test
-    void listingRepairsTheOldClusterAfterARejectedFailoverWithoutTheOriginal() {
+    void listedRemediesRepairTheOldClusterAfterARejectedFailoverWithoutTheOriginal() {
         OperatedHost copy = returnBeforeTheRebuild();
         Trouble fence = trouble(c, HOST_FENCED);
         assertThat(fence.description()).contains("host " + copy.address() + " has taken its place");
         assertThat(fence.remedies().get(0).condition()).isEqualTo("if the other copy of its data continues");
-        Trouble left = trouble(copy, Trouble.Kind.HOST_LOST);
-        assertThat(left.description()).contains(c.address() + " has moved to " + copy.address());
-        assertThat(actionsOf(left)).containsExactly(Action.ADD_HOST);
+        Trouble lostHost = trouble(copy, Trouble.Kind.HOST_LOST);
+        assertThat(lostHost.description()).contains(c.address() + " has moved to " + copy.address());
+        assertThat(actionsOf(lostHost)).containsExactly(Action.ADD_HOST);
 
         stop(c);
         Trouble rejected = trouble(copy, Trouble.Kind.ORPHAN);
@@ -403,7 +409,7 @@ final class OldAndNewSideTest {
         start(b, c);
         assertThat(List.of(b, c)).noneMatch(host -> host.member(GROUP).isPresent());
         assertThat(fleet.troubles(b)).contains(HOST_FENCED);
-        assertThat(fleet.site.await(fleet.via(b).giveUpOld())).isFalse();
+        fleet.assertFails(fleet.via(b).giveUpOld());
 
         fleet.assertSucceeds(fleet.via(copy).giveUpOld());
 
@@ -457,7 +463,9 @@ final class OldAndNewSideTest {
         fleet.assertThroughout(
                 () -> assertThat(clone.runtime().status().connectedHosts()).isEmpty());
 
-        assertThat(fleet.write(clone, 2)).isNotEqualTo(fleet.write(a, 3));
+        ClusterId clusterOfClone = fleet.write(clone, 2);
+        ClusterId clusterOfOriginal = fleet.write(a, 3);
+        assertThat(clusterOfClone).isNotEqualTo(clusterOfOriginal);
         fleet.assertSucceeds(fleet.via(clone).ensure(List.of(GROUP), /* replicas= */ 1));
         assertThat(List.of(fleet.read(clone), fleet.read(a))).containsExactly("{1, 2}", "{1, 3}");
         assertThat(fleet.troubles(a)).isEmpty();
@@ -504,7 +512,7 @@ final class OldAndNewSideTest {
         assertThat(fleet.failureOfRead(old[1], copy)).contains(old[1].address(), copy.address());
 
         fleet.assertSucceeds(fleet.via(copy).giveUpOld());
-        assertOnlyNewSideServes(copy, "{7, 8}", old);
+        assertOnlyOneSideServes(copy, "{7, 8}", old);
     }
 
     @Test
@@ -516,7 +524,7 @@ final class OldAndNewSideTest {
 
         start(copy);
 
-        assertOnlyNewSideServes(copy, "{7}", old);
+        assertOnlyOneSideServes(copy, "{7}", old);
     }
 
     /** Adding voters to the recovered group forms a fleet. */
@@ -542,7 +550,7 @@ final class OldAndNewSideTest {
             fleet.assertSucceeds(fleet.via(added).giveUpOld());
         }
 
-        assertOnlyNewSideServes(copy, "{7}", old);
+        assertOnlyOneSideServes(copy, "{7}", old);
     }
 
     @Test
@@ -557,10 +565,10 @@ final class OldAndNewSideTest {
         assertThat(List.of(copy, old[1], old[2])).allMatch(OperatedHost::hasAlarm);
     }
 
-    // What version 0.4 has stored
+    // What release 0.4 has stored
 
-    /** Stops a host, and gives it a fence in the format of version 0.4. */
-    private static void fenceAsVersion4(OperatedHost host, String lines) throws IOException {
+    /** Stops a host, and gives it a fence in the format of release 0.4. */
+    private static void fenceAsRelease04(OperatedHost host, String lines) throws IOException {
         host.stop();
         DurableFiles.replace(
                 host.machine.disk(),
@@ -571,10 +579,10 @@ final class OldAndNewSideTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void movedFleetThatVersion4HasFencedStaysFencedUntilAnOperatorDecides(boolean givesUpOld) throws IOException {
+    void movedFleetThatRelease04HasFencedStaysFencedUntilAnOperatorDecides(boolean givesUpOld) throws IOException {
         OperatedHost[] moved = moveFleet(/* givesUpOld= */ false);
         for (int i = 0; i < moved.length; i++) {
-            fenceAsVersion4(moved[i], "kind COPY\nother " + fleet.host(i).address() + "\n");
+            fenceAsRelease04(moved[i], "kind COPY\nother " + fleet.host(i).address() + "\n");
         }
         fleet.startAndAssertNotServing(moved);
 
@@ -592,7 +600,7 @@ final class OldAndNewSideTest {
     }
 
     @Test
-    void disputeOfVersion4EndsWhenTheOriginalWorks() throws IOException {
+    void disputedFenceOfRelease04IsLiftedWhenTheOriginalRuns() throws IOException {
         stop(a);
         MemberId original;
         try (HostDirectory directory =
@@ -600,7 +608,7 @@ final class OldAndNewSideTest {
             original = directory.id();
         }
         String gone = fleet.site.addHost().address();
-        fenceAsVersion4(b, "kind DISPUTED\nother " + gone + "\noriginal " + original + "\n");
+        fenceAsRelease04(b, "kind DISPUTED\nother " + gone + "\noriginal " + original + "\n");
         fleet.startAndAssertNotServing(b);
 
         start(a);
@@ -610,7 +618,7 @@ final class OldAndNewSideTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void fleetThatVersion4HasMarkedAsACopyStaysFencedUntilAnOperatorDecides(boolean givesUpOld) {
+    void fleetThatRelease04HasMarkedAsACopyStaysFencedUntilAnOperatorDecides(boolean givesUpOld) {
         OperatedHost copy = rebuildOnCopy(/* givesUpOld= */ false);
         fleet.site.await(copy.metadataMember()
                 .orElseThrow()
@@ -636,10 +644,10 @@ final class OldAndNewSideTest {
         start(a, b, c);
         stop(added);
         fleet.passSeconds(5);
-        assertThat(fleet.site.await(fleet.via(copy).giveUpOld())).isFalse();
+        fleet.assertFails(fleet.via(copy).giveUpOld());
 
         fleet.assertSucceeds(fleet.via(copy).rebuildFleetAndGiveUpOld());
 
-        assertOnlyNewSideServes(copy, "{1, 2}", a, b, c);
+        assertOnlyOneSideServes(copy, "{1, 2}", a, b, c);
     }
 }

@@ -119,6 +119,11 @@ final class ScriptedFleet {
         assertThat(site.await(command)).as(() -> String.join("\n", events)).isTrue();
     }
 
+    /** Lets time pass until the command ends, and asserts that it has failed. */
+    void assertFails(CompletableFuture<Boolean> command) {
+        assertThat(site.await(command)).as(() -> String.join("\n", events)).isFalse();
+    }
+
     GroupListing list(OperatedHost host) {
         return site.await(via(host).list()).orElseThrow();
     }

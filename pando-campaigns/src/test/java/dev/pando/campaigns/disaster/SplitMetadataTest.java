@@ -55,7 +55,7 @@ final class SplitMetadataTest {
         fleet.site.reconnect(List.of(moved));
         fleet.passUntil(moved::hasAlarm);
         assertThat(fleet.troubles(moved)).contains(RECOVERY_CONFLICT).doesNotContain(NO_METADATA_QUORUM);
-        assertThat(fleet.site.await(fleet.via(moved).rebuildFleet())).isFalse();
+        fleet.assertFails(fleet.via(moved).rebuildFleet());
 
         fleet.assertSucceeds(fleet.via(moved).giveUpOld());
         fleet.passSeconds(8);
