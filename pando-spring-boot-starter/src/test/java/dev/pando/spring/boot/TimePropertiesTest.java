@@ -15,29 +15,36 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+/** Spring would read a bare number as milliseconds, so every property of type {@link Duration} demands a unit. */
 @Tag("real-clock")
 @Tag("extended")
 final class TimePropertiesTest {
-    static Stream<String> times() {
+    static Stream<String> durationProperties() {
         return Stream.of(PandoProperties.class, LockProperties.class, HttpProperties.class)
-                .flatMap(type -> Arrays.stream(type.getRecordComponents())
-                        .filter(component -> component.getType() == Duration.class)
-                        .map(component -> type.getAnnotation(ConfigurationProperties.class)
-                                        .value() + "."
-                                + component
-                                        .getName()
-                                        .replaceAll("([A-Z])", "-$1")
-                                        .toLowerCase(Locale.ROOT)));
+                .flatMap(TimePropertiesTest::durationPropertiesOf);
+    }
+
+    private static Stream<String> durationPropertiesOf(Class<?> type) {
+        String prefix = type.getAnnotation(ConfigurationProperties.class).value();
+        return Arrays.stream(type.getRecordComponents())
+                .filter(component -> component.getType() == Duration.class)
+                .map(component -> prefix + "." + kebabCase(component.getName()));
+    }
+
+    private static String kebabCase(String camelCase) {
+        return camelCase.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
     }
 
     @ParameterizedTest
-    @MethodSource("times")
+    @MethodSource("durationProperties")
     void timeWithoutAUnitIsRejectedWithItsName(String name, @TempDir Path dir) {
+        String placeholderForABareNumber = "${UNSET_TIME:3600}"; // resolves to its default, 3600
+
         new ApplicationContextRunner()
                 .withConfiguration(
                         AutoConfigurations.of(PandoAutoConfiguration.class, PandoLockAutoConfiguration.class))
                 .withPropertyValues("pando.listen=:0", "pando.found=true", "pando.locks=jobs", "pando.data-dir=" + dir)
-                .withPropertyValues(name + "=${UNSET_TIME:3600}")
+                .withPropertyValues(name + "=" + placeholderForABareNumber)
                 .run(context -> assertThat(context.getStartupFailure())
                         .rootCause()
                         .hasMessageContainingAll(name, "needs a unit"));
