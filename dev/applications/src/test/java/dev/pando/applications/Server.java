@@ -24,6 +24,8 @@ final class Server {
     private static final Set<Readiness.State> WHILE_STARTING = Set.of(NO_QUORUM, RESTORING, CATCHING_UP);
 
     final String address;
+
+    /** Decides how long the application's work takes on this server. */
     final Pace pace;
 
     private final String name;
@@ -32,8 +34,10 @@ final class Server {
 
     private volatile Run run;
 
-    // Guarded by this.
+    /** The states other than ready that raise no alarm. Guarded by this. */
     private Set<Readiness.State> allowed = Set.of();
+
+    /** Incomplete while {@link #awaitReady} waits. Guarded by this. */
     private CompletableFuture<Void> nextReady = CompletableFuture.completedFuture(null);
 
     /** One member, from its start until it has closed. */
@@ -82,8 +86,8 @@ final class Server {
     }
 
     /** Starts a member, without waiting for it to become ready. */
-    void start(RaftOptions options, Release release, Function<RaftOptions, Member> how) {
-        Member member = how.apply(application.register(options, new Rules(release, pace)));
+    void start(RaftOptions options, Release release, Function<RaftOptions, Member> launcher) {
+        Member member = launcher.apply(application.register(options, new Rules(release, pace)));
         member.onEvent(event -> alarms.onEvent(this, event));
         member.status().events().forEach(event -> alarms.onEvent(this, event));
         synchronized (this) {

@@ -12,14 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code pando certs} writes all certificates and keys to one directory, {@code DIR}. A holder, which is one member or
- * client, must receive no key but its own. This class therefore keeps a directory for each holder in
- * {@code DIR-holders}, with copies of the holder's certificate and key, and of {@code ca.crt}.
+ * Keeps a directory for each <i>holder</i> of a certificate, which is one member or client. {@code pando certs} writes
+ * all certificates and keys to one directory, {@code DIR}, but a holder must receive no key but its own. Its directory
+ * in {@code DIR-holders} therefore has copies of only its certificate and key, and of {@code ca.crt}.
  *
- * <p>It also records the serial numbers of replaced certificates in {@code DIR-replaced-serials}, so that an operator
- * can still deny those certificates.
+ * <p>This class also records the serial numbers of replaced certificates in {@code DIR-replaced-serials}, so that an
+ * operator can still deny those certificates.
  *
- * <p>Both are beside {@code DIR} instead of inside it. Scripts filter its files with patterns such as
+ * <p>Both directories are beside {@code DIR} instead of inside it. Scripts filter its files with patterns such as
  * {@code DIR/*.key}, and would miss keys in a subdirectory.
  */
 record HolderDirectories(TlsDirectory originals) {

@@ -13,9 +13,9 @@ final class RepeatedFile extends InputStream {
     private final Path file;
     private InputStream in;
     /** True if nothing has been read since the file was last opened. */
-    private boolean isUnread = true;
+    private boolean isAtStart = true;
 
-    private byte last = '\n';
+    private byte lastByte = '\n';
 
     RepeatedFile(Path file) throws IOException {
         this.file = file;
@@ -34,20 +34,20 @@ final class RepeatedFile extends InputStream {
             return 0;
         }
         int count = in.read(target, offset, length);
-        if (count < 0 && !isUnread) {
-            if (last != '\n') {
-                last = '\n';
+        if (count < 0 && !isAtStart) {
+            if (lastByte != '\n') {
+                lastByte = '\n';
                 target[offset] = '\n';
                 return 1;
             }
             in.close();
             in = Files.newInputStream(file);
-            isUnread = true;
+            isAtStart = true;
             count = in.read(target, offset, length);
         }
         if (count > 0) {
-            isUnread = false;
-            last = target[offset + count - 1];
+            isAtStart = false;
+            lastByte = target[offset + count - 1];
         }
         return count;
     }
