@@ -261,7 +261,13 @@ public final class Handshake {
         if (hello.maxLevel() >= ProtocolLevel.BASELINE) {
             return "Upgrade the member, and raise or unset its maxProtocolLevel (--max-protocol-level).";
         }
-        return hello.isOfMember() ? UPGRADE_REMEDY : "Upgrade the client to Pando 0.7 or later.";
+        if (hello.sender() != null) {
+            return UPGRADE_REMEDY;
+        }
+        return hello.isOfMember()
+                ? "Start the connecting member with Pando 0.7 or later, and raise or unset its maxProtocolLevel"
+                        + " (--max-protocol-level)."
+                : "Upgrade the client to Pando 0.7 or later.";
     }
 
     private static String levels(int lowest, int highest) {

@@ -200,6 +200,17 @@ final class HandshakeTest {
     }
 
     @Test
+    void joiningMemberBelowTheBaselineIsToldToUpgradeItselfAndNotTheCluster() {
+        RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Refusal(Verdict.Code.CLOSED, "Not asked."));
+        Hello joining = new Hello(1, 5, ClusterId.UNKNOWN, null, null, 5, 5, 6, "", Descent.NONE);
+
+        assertThat(Handshake.respond(joining, acceptor))
+                .asString()
+                .contains("Start the connecting member with Pando 0.7 or later", "maxProtocolLevel")
+                .doesNotContain("Upgrade the cluster");
+    }
+
+    @Test
     void rejectionByAMemberBelowTheBaselineGainsTheRemedy() throws WireFormatException {
         String reason = "The member supports protocol levels 1 to 5, but the connecting side supports levels 6 to 7:"
                 + " upgrade the older one.";
