@@ -22,11 +22,14 @@ final class MigrationFile {
 
     /** The end of a statement for Drizzle, goose or sql-migrate. */
     private static final Pattern STATEMENT_END =
-            Pattern.compile("(?i)\\s*--(> statement-breakpoint|\\s*\\+(goose|migrate)\\s+StatementEnd)");
+            Pattern.compile("(?i)[\\s\\uFEFF]*--(> statement-breakpoint|\\s*\\+(goose|migrate)\\s+StatementEnd)");
 
-    /** Matches a comment that fills a line as group 1, and consumes the text in which no such comment can begin. */
+    /**
+     * Matches a comment that fills a line as group 1, and consumes the text in which no such comment can begin. Any
+     * line may start with a byte order mark, because files get concatenated.
+     */
     private static final Pattern COMMENT_LINE = Pattern.compile(
-            "(?m)^[ \\t]*((?:#[ \\t]*)?--.*)|--.*|'[^']*'|\"[^\"]*\"|`[^`]*`|\\[[^\\]]*]|/\\*(?s:.*?)\\*/");
+            "(?m)^[ \\t\\uFEFF]*((?:#[ \\t]*)?--.*)|--.*|'[^']*'|\"[^\"]*\"|`[^`]*`|\\[[^\\]]*]|/\\*(?s:.*?)\\*/");
 
     /** Makes goose replace environment variables, also those without braces. */
     private static final Pattern SUBSTITUTION = Pattern.compile("(?im)^\\s*--\\s*\\+goose\\s+ENVSUB\\s+ON\\b");

@@ -101,6 +101,8 @@ final class MigrationFolderTest {
             strings = {
                 "-- +goose Up\n-- down\nA;\n-- +goose Down\nB;",
                 "\uFEFF-- migrate:down\r\nB;\r\n-- migrate:up transaction:false\r\nA;",
+                "\uFEFF-- +goose Up\r\nA;\r\n\uFEFF-- +goose Down\r\nB;",
+                "\uFEFF\uFEFF-- Up\nA;\n-- Down\nB;",
                 "# --- !Ups\nA;\n# --- !Downs\nB;",
                 "-- it's\r-- Up\rA;\r-- Down\rB;",
                 "A;\n-- //@UNDO\nB;",
@@ -112,7 +114,13 @@ final class MigrationFolderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--> statement-breakpoint", "-- +goose StatementEnd", "-- +migrate StatementEnd"})
+    @ValueSource(
+            strings = {
+                "--> statement-breakpoint",
+                "\uFEFF--> statement-breakpoint",
+                "-- +goose StatementEnd",
+                "-- +migrate StatementEnd"
+            })
     void markerOfAToolEndsAStatementWithoutASemicolon(String marker) {
         String quoted = "'\n" + marker + "\n'";
         String text = "A\n" + marker + "\nB; " + marker + "\r\nC " + quoted + " /* " + marker + " */ D " + marker;
