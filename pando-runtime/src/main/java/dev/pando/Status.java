@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param canCommit whether an append could be committed now, as far as the reporting member knows
  * @param rosterIndex the index of the entry that defines the list of members
  * @param protocolLevel the cluster's current protocol level; a Pando version that does not support it cannot take part.
- *     It rises to 2 once all members support that, and further when a command or state machine needs it. Only
+ *     A leader raises it to 6 before it accepts a write, and further when a command or state machine needs it. Only
  *     {@link Member#status} may show a level that is not committed yet
  * @param members the voters, learners and read replicas, sorted by id
  * @param machines the status of the reporting member's state machines, or empty if it has none
