@@ -12,6 +12,7 @@ import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.context.SeedWriteGate;
+import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
     private final MachineVersions versions;
     private final LogUsage usage;
     private final SeedWriteGate seedGate;
+    private final NodeMonitor monitor;
 
     private final StartState startState;
 
@@ -63,6 +65,7 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
             MachineVersions versions,
             LogUsage usage,
             SeedWriteGate seedGate,
+            NodeMonitor monitor,
             StartState startState) {
         this.startState = startState;
         this.node = node;
@@ -71,6 +74,7 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
         this.versions = versions;
         this.usage = usage;
         this.seedGate = seedGate;
+        this.monitor = monitor;
     }
 
     /** Returns false while a state machine waits for the members to agree on its start state. */
@@ -183,7 +187,7 @@ public final class CatalogManager implements ProtocolLevelManager.Catalog {
     private void warnOnce(String warning) {
         if (!warning.equals(lastWarning)) {
             lastWarning = warning;
-            node.log().warn("{}", warning);
+            monitor.warn(warning);
         }
     }
 

@@ -83,6 +83,12 @@ public final class NodeMonitor {
         record(MemberEvent.Kind.FAILURE, null, detail, cause);
     }
 
+    /** Records a problem that lasts until an operator acts, but does not stop the member. */
+    public void warn(String detail) {
+        log.logText(MemberEvent.Kind.FAILURE, Level.WARN, null, detail);
+        publish(MemberEvent.Kind.FAILURE, null, detail);
+    }
+
     /**
      * Records a change of term or leader.
      *

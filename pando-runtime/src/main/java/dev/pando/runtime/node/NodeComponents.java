@@ -196,7 +196,8 @@ public final class NodeComponents {
         activation =
                 new ActivationCheck(node, usage, health, alarm::isRaised, member -> isReplaying(member, node.self()));
         versions = new MachineVersions(node, registry, registrations, activation, peers);
-        catalog = new CatalogManager(node, registry, registrations, versions, usage, seedGate, this::agreeOnFiles);
+        catalog = new CatalogManager(
+                node, registry, registrations, versions, usage, seedGate, monitor, this::agreeOnFiles);
         voterChecks = new VoterChecks(node, health, alarm::isOutvoted);
         level = new ProtocolLevelManager(node, peers, config.highestLevel(), catalog);
         validator = new CommandValidator(

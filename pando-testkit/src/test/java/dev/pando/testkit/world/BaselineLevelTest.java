@@ -5,6 +5,7 @@ import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Entry;
+import dev.pando.MemberEvent;
 import dev.pando.NotDoneException;
 import dev.pando.core.configuration.ProtocolLevel;
 import java.util.List;
@@ -82,5 +83,20 @@ final class BaselineLevelTest {
         cluster.runFor(3_000);
         cluster.await(append(all.get(0), "new"));
         assertThat(cluster.configuration(all.get(0)).level()).isEqualTo(ProtocolLevel.BASELINE);
+    }
+
+    @Test
+    void leadersStatusSaysWhyALogOfLevelOneRejectsWrites() {
+        List<SimulatedMachine> all = stoppedAtLevel(3, /* level= */ 1);
+        resume(all.get(0));
+        resume(all.get(1));
+        cluster.runFor(10_000);
+
+        assertThat(member(cluster.leader()).status().events())
+                .filteredOn(event -> event.kind() == MemberEvent.Kind.FAILURE)
+                .singleElement()
+                .extracting(MemberEvent::detail)
+                .asString()
+                .contains("accepts no writes", all.get(2).address(), "Start that member, or remove it");
     }
 }
