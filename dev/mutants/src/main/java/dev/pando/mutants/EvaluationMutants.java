@@ -25,6 +25,13 @@ final class EvaluationMutants {
                     "A leader evaluates on a store that it is still rebuilding.",
                     RAFT.edit("runtime/statemachine/evaluation/BatchEvaluator", "|| !machines.isCaughtUp()", "")),
             Mutant.of(
+                    "evaluation-before-the-baseline-is-applied",
+                    "After an upgrade, a leader runs the first handlers by the rules of an earlier level.",
+                    RAFT.edit(
+                            "runtime/statemachine/evaluation/BatchEvaluator",
+                            "machines.configuration().level() < node.config().levelForWrites()",
+                            "false")),
+            Mutant.of(
                     "evaluation-outlives-its-leadership",
                     "A leader appends a batch from its earlier term.",
                     RAFT.edit("runtime/append/EvaluationQueue", "batch.cancel();", "return;")),

@@ -8,7 +8,10 @@ import dev.pando.Entry;
 import dev.pando.MemberEvent;
 import dev.pando.NotDoneException;
 import dev.pando.core.configuration.ProtocolLevel;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +63,27 @@ final class BaselineLevelTest {
         cluster.await(append(all.get(2), "newer"));
 
         assertThat(all).map(machine -> member(machine).committedProtocolLevel()).containsOnly(ProtocolLevel.BASELINE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void transactionalServiceRunsItsFirstCommandAtTheRaisedLevel(int members) {
+        EvaluatedList list = new EvaluatedList();
+        List<SimulatedMachine> all = cluster.growAtLevel(members, /* level= */ 5, list::register);
+        cluster.await(EvaluationScenario.submit(all.get(0), "old"));
+        cluster.runFor(1_000);
+        all.forEach(SimulatedMachine::kill);
+        Set<Integer> levels = new HashSet<>();
+        list.beforeEachBatch(batch -> levels.add(batch.protocolLevel()));
+
+        for (SimulatedMachine machine : all) {
+            machine.setBaseLevel(ProtocolLevel.BASELINE);
+            machine.setHighestLevel(ProtocolLevel.BASELINE);
+            assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
+        }
+        cluster.await(EvaluationScenario.submit(all.get(0), "new"));
+
+        assertThat(levels).containsExactly(ProtocolLevel.BASELINE);
     }
 
     @Test

@@ -148,6 +148,10 @@ public final class BatchEvaluator implements EffectSource {
         if (state == null || state.index() < batch.afterIndex || !machines.isCaughtUp() || isDiscarded(batch)) {
             return false;
         }
+        // The leader admits commands once it has appended the baseline level, but handlers run at the applied level.
+        if (machines.configuration().level() < node.config().levelForWrites()) {
+            return false;
+        }
         return batch.machines.keySet().stream().allMatch(id -> machines.get(id) != null && halts.of(id) == null);
     }
 
