@@ -157,7 +157,11 @@ final class ReplicaEnvironment implements Environment {
         return host.environment.highestLevel();
     }
 
-    /** The controller decides when the metadata group's level rises. */
+    @Override
+    public int baseLevel() {
+        return host.environment.baseLevel();
+    }
+
     @Override
     public int allowedLevel() {
         return host.fleet.levelOfHosts();
