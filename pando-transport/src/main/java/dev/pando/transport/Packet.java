@@ -372,7 +372,6 @@ public sealed interface Packet {
 
     /**
      * Checksums of a state machine's command results, for another member to compare with its own. Has no response.
-     * .
      *
      * @param instance identifies the sender's instance of the state machine. The sums start at 0 with each instance
      * @param isFromStart whether the checkpoints begin at the instance's first command, rather than after those sent
@@ -393,7 +392,6 @@ public sealed interface Packet {
 
     /**
      * Skips the entry at which a state machine has halted. Safe to retry. Answered by {@link Done} or {@link Refused}.
-     * .
      */
     record Skip(long requestId, long index) implements Packet {}
 
@@ -551,7 +549,7 @@ public sealed interface Packet {
      * @param appliedIndex the index up to which they have applied the log
      * @param haltedIndex the entry that could not be applied, or 0
      * @param trouble why it could not be applied; empty if there is no such entry
-     * @param details the status of each state machine, unless it is empty
+     * @param details the status of each state machine
      */
     record MachinesStatus(long appliedIndex, long haltedIndex, String trouble, List<MachineStatus> details) {
         /** Creates a status without details. */
@@ -566,8 +564,8 @@ public sealed interface Packet {
      * @param state {@code running}, {@code pending}, {@code halted} or {@code retired}
      * @param haltedIndex the entry that it could not apply, or 0
      * @param trouble why it could not apply that entry; empty if there is no such entry
-     * @param activeVersion the committed version unless it is 0
-     * @param awaited the members that hold back the sender's version unless it is empty
+     * @param activeVersion the committed version
+     * @param awaited the members that hold back the sender's version
      */
     record MachineStatus(
             MachineRef machine,

@@ -138,7 +138,7 @@ public final class ConfigChangeQueue {
                 reply));
     }
 
-    /** Returns the configuration without the catalog, which the caller does not need . */
+    /** Returns the configuration without the catalog, which the caller does not need. */
     private Configuration members() {
         return node.configuration().withMachines(List.of());
     }
