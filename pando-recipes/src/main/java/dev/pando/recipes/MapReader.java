@@ -24,9 +24,6 @@ final class MapReader {
     /** How often a query is repeated. More than once is needed only if a member restores another snapshot meanwhile. */
     private static final int MAX_RETRIES = 3;
 
-    /** How the first release rejects a query that it cannot decode. Only the text identifies that rejection. */
-    private static final String UNKNOWN_QUERY_IN_FIRST_RELEASE = "A map has no command";
-
     private static final MapCommand NO_CHANGE = new MapCommand.Size();
 
     private final Machine<MapCommand, MapCommand.Result> machine;
@@ -131,7 +128,7 @@ final class MapReader {
         unused = result.whenComplete((value, failure) -> call.cancel(false));
     }
 
-    /** Asks the map to include its history in snapshots. This fails below protocol level 2, which a watch tolerates. */
+    /** Asks the map to include its history in snapshots. A watch tolerates a failure. */
     synchronized CompletableFuture<?> persistHistory() {
         if (persistence == null || persistence.isCompletedExceptionally()) {
             persistence = maySubmit
@@ -149,16 +146,11 @@ final class MapReader {
         }
     }
 
-    /** Rewords the failures that would mislead the caller of a read. */
+    /** Rewords a failure that would mislead the caller of a read. */
     private static RuntimeException explained(RuntimeException failure) {
         if (failure instanceof OutcomeUnknownException) {
             return new NotDoneException("The read of the map did not complete in time. Retrying is safe.", failure);
         }
-        String message = String.valueOf(failure.getMessage());
-        return message.contains(UNKNOWN_QUERY_IN_FIRST_RELEASE)
-                ? new NotDoneException(
-                        "The member runs a version of Pando that cannot list or watch a map. Upgrade all members.",
-                        failure)
-                : failure;
+        return failure;
     }
 }

@@ -6,12 +6,10 @@ import static dev.pando.recipes.call.Arguments.text;
 import dev.pando.ClientSession;
 import dev.pando.MachineType;
 import dev.pando.Member;
-import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.PandoClient;
 import dev.pando.recipes.call.Calls;
 import dev.pando.recipes.call.Durations;
-import dev.pando.recipes.call.RecipeLevel;
 import dev.pando.recipes.time.Deadlines;
 import java.time.Duration;
 import java.util.Collection;
@@ -85,18 +83,11 @@ public final class MapWrite {
         return new MapWrite(key, value, ttlMs, condition.and(new VersionCondition(isExcluding, listed)));
     }
 
-    /**
-     * Submits the write to the map with that name. At protocol level 1, a condition that accepts more than one version
-     * fails with {@link NotDoneException}.
-     */
+    /** Submits the write to the map with that name. */
     public CompletableFuture<MapUpdate> submit(Member member, String name) {
         MachineType<MapCommand, MapCommand.Result> type = ReplicatedMap.type(name);
-        required(member, "member");
-        Optional<MapCommand> plain = plain();
-        if (plain.isEmpty() && !supportsGuarded(member)) {
-            return CompletableFuture.failedFuture(needsUpgrade());
-        }
-        return Calls.map(member.machine(type).submitAsync(plain.orElseGet(this::guarded)), ReplicatedMap::update);
+        MapCommand command = plain().orElseGet(this::guarded);
+        return Calls.map(required(member, "member").machine(type).submitAsync(command), ReplicatedMap::update);
     }
 
     /** Like {@link #submit(Member, String)}, through a client. */
@@ -109,24 +100,21 @@ public final class MapWrite {
     /**
      * Like {@link #submit(Member, String)}, under a sequence number of one of the member's client sessions.
      *
-     * <p>From protocol level 2 on, the result that the cluster keeps for retries includes a fingerprint of the write.
-     * A write made at level 1 is compared with its log entry instead, so retrying it after that entry was compacted
-     * fails with {@link OutcomeUnknownException}.
+     * <p>The result that the cluster keeps for retries includes a fingerprint of the write. If a stored result has
+     * none, the write is compared with its log entry instead. Retrying it after that entry was compacted then fails
+     * with {@link OutcomeUnknownException}.
      *
      * @return a future that is empty if the number was used for a different request; this write then has no effect
      */
     public CompletableFuture<Optional<MapUpdate>> submit(
             Member member, String name, ClientSession session, long number) {
         MachineType<MapCommand, MapCommand.Result> type = ReplicatedMap.type(name);
+        required(member, "member");
         required(session, "session");
         MapCommand.Guarded guarded = guarded();
         MapCommand plain = plain().orElse(null);
-        MapCommand command = supportsGuarded(required(member, "member")) ? guarded : plain;
-        if (command == null) {
-            return CompletableFuture.failedFuture(needsUpgrade());
-        }
         return Calls.emptyIfForeign(session.machine(type, number)
-                .submitAsync(command)
+                .submitAsync(guarded)
                 .thenCompose(result -> {
                     // The first attempt may have been made at another level, so the result decides how to compare.
                     CompletableFuture<Boolean> isReused = result.fingerprint() != 0 || plain == null
@@ -137,17 +125,7 @@ public final class MapWrite {
                 }));
     }
 
-    /** The level must be committed, because the member retries a command with whichever member leads next. */
-    private static boolean supportsGuarded(Member member) {
-        return member.committedProtocolLevel() >= RecipeLevel.MAP_EXTENSIONS;
-    }
-
-    private static NotDoneException needsUpgrade() {
-        return new NotDoneException("A condition that accepts several versions of a key needs protocol level "
-                + RecipeLevel.MAP_EXTENSIONS + ". Upgrade all members, or make the write conditional on one version.");
-    }
-
-    /** Returns the equivalent command of protocol level 1, if there is one. */
+    /** Returns the equivalent command without a fingerprint, if there is one. */
     private Optional<MapCommand> plain() {
         OptionalLong expected = condition.asExpected();
         return expected.isPresent() ? Optional.of(change(expected.getAsLong())) : Optional.empty();

@@ -61,15 +61,9 @@ final class QueueTakers {
         resumed.forEach(Taker::retry);
     }
 
-    /**
-     * Returns an item that was taken for a caller who no longer waits. Below protocol level 2, which has no delivery
-     * limit, it is given back in the ordinary way.
-     */
+    /** Returns an item that was taken for a caller who no longer waits. */
     CompletableFuture<QueueCommand.Result> undo(QueueItem item) {
         return Calls.start(() -> machine.submitAsync(new QueueCommand.UndoTake(item.token())))
-                .exceptionallyCompose(failure -> Calls.allowsFallback(failure)
-                        ? machine.submitAsync(new QueueCommand.GiveBack(item.token()))
-                        : CompletableFuture.failedFuture(failure))
                 .whenComplete((undone, failure) -> {
                     if (failure != null) {
                         LOG.debug("Could not return {}; it returns when its lease ends.", item, failure);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.pando.CompactedException;
-import dev.pando.NotDoneException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,15 +146,5 @@ final class MapListingTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> map.list("a", 1, "2.YQ"))
                 .withMessageContaining("for version 2, but the map is at version 1");
-    }
-
-    @Test
-    void aMemberOfTheFirstReleaseIsNamedAsTheCause() {
-        direct.failure =
-                new NotDoneException("That was not written here: java.io.IOException: A map has no command 107.");
-
-        assertThatExceptionOfType(NotDoneException.class)
-                .isThrownBy(() -> map.list("", 1))
-                .withMessageEndingWith("cannot list or watch a map. Upgrade all members.");
     }
 }

@@ -6,11 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.pando.Entry;
 import dev.pando.Listener;
 import dev.pando.Member;
-import dev.pando.NotDoneException;
 import dev.pando.Raft;
-import dev.pando.testsupport.RealClock;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -41,22 +37,6 @@ final class MapWriteTest {
         }
         assertThat(MapCommand.Result.CODEC.encode(new MapCommand.Result(true, 4, null, 9)))
                 .containsExactly(1, 4, 2, 0, 0, 0, 0, 0, 0, 0, 9);
-    }
-
-    @Test
-    void theLevelTwoCommandIsNotSentUntilThatLevelIsCommitted() {
-        try (Member member =
-                ReplicatedMap.register(Raft.options().ephemeral(), "map").start(":0")) {
-            InvocationHandler handler = (proxy, method, arguments) ->
-                    method.getName().equals("committedProtocolLevel") ? 1 : method.invoke(member, arguments);
-            Member upgrading = (Member)
-                    Proxy.newProxyInstance(Member.class.getClassLoader(), new Class<?>[] {Member.class}, handler);
-
-            assertThat(MapWrite.remove("k").ifVersionNotIn(List.of(1L)).submit(upgrading, "map"))
-                    .failsWithin(RealClock.TIMEOUT)
-                    .withThrowableThat()
-                    .withCauseInstanceOf(NotDoneException.class);
-        }
     }
 
     @Test

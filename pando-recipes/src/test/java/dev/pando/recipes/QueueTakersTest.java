@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Machine;
-import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.recipes.thread.LeaseTimer;
 import java.lang.reflect.Proxy;
@@ -129,15 +128,5 @@ final class QueueTakersTest {
         expectTake().complete(new QueueCommand.Result(false, 0, null));
         assertThat(once).isCompletedWithValue(Optional.empty());
         assertThat(calls).isEmpty();
-    }
-
-    @Test
-    void belowLevel2AnItemTakenForACancelledCallIsGivenBack() {
-        CompletableFuture<Optional<QueueItem>> cancelled = queue.takeAsync(SECOND, SECOND);
-        countItems(1);
-        cancelled.cancel(false);
-        expectTake().complete(taken(FIRST));
-        expect(new QueueCommand.UndoTake(FIRST.token())).completeExceptionally(new NotDoneException("Needs level 2."));
-        assertThat(calls).extracting(Call::request).containsExactly(new QueueCommand.GiveBack(FIRST.token()));
     }
 }
