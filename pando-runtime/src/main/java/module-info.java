@@ -38,6 +38,7 @@ module dev.pando {
     exports dev.pando.host.fleet.survey to
             dev.pando.testkit;
     exports dev.pando.internal to
+            dev.pando.http,
             dev.pando.testkit;
     exports dev.pando.internal.argument to
             dev.pando.http,

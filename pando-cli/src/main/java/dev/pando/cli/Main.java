@@ -7,6 +7,7 @@ import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.settings.Settings;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ErrorReport;
@@ -33,18 +34,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Entry point of the {@code pando} command-line tool. */
 @Command(name = "pando", versionProvider = Main.Version.class)
-public final class Main implements Runnable {
+public final class Main extends CheckedOptions implements Runnable {
     private static final int HELP_COLUMNS = 100;
     private static final Set<Class<?>> COUNT_TYPES = Set.of(int.class, Integer.class, long.class, Long.class);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Option(
             names = {"-V", "--version"},
@@ -130,7 +126,7 @@ public final class Main implements Runnable {
     /** Runs when no command is given, and reports a usage error. */
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing command");
+        throw usageError("Missing command");
     }
 
     private static void addCommonOptions(CommandLine command) {

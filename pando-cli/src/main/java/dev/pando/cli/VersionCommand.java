@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
                     + " bug reports.",
             "With --json: one object with version, commit, java, system, and formats with log, snapshot and wire."
         })
-final class VersionCommand implements Callable<Integer> {
+public final class VersionCommand implements Callable<Integer> {
     private static final String UNKNOWN = "unknown";
 
     private final CliContext environment;
@@ -62,7 +62,7 @@ final class VersionCommand implements Callable<Integer> {
     }
 
     /** Returns the source commit, which the {@code pando} script passes as a system property. */
-    private static String commit() {
+    public static String commit() {
         String commit = System.getProperty("pando.commit", "");
         return commit.isEmpty() ? UNKNOWN : commit;
     }

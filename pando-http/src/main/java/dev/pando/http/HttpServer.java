@@ -16,7 +16,6 @@ import dev.pando.http.connection.CountingTlsFactory;
 import dev.pando.http.connection.ReloadingTlsContext;
 import dev.pando.http.connection.ServerThreads;
 import dev.pando.http.context.ServerResources;
-import dev.pando.http.problem.Failures;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
 import dev.pando.http.request.Api;
@@ -26,6 +25,7 @@ import dev.pando.http.server.JettyVersion;
 import dev.pando.http.server.RouteAuthorizer;
 import dev.pando.http.server.Router;
 import dev.pando.http.server.TlsHostCheck;
+import dev.pando.internal.Failures;
 import dev.pando.service.Service;
 import dev.pando.transport.Address;
 import java.net.URI;
@@ -302,9 +302,10 @@ public final class HttpServer implements AutoCloseable {
 
     /** Closes the server on a new thread, because a server thread would wait for itself to stop. */
     private void closeInBackground() {
-        Thread thread = new Thread(this::close, "pando-http-" + address.port() + "-stop");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform()
+                .daemon()
+                .name("pando-http-" + address.port() + "-stop")
+                .start(this::close);
     }
 
     /**

@@ -17,7 +17,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

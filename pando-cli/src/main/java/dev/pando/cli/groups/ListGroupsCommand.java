@@ -14,6 +14,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.host.fleet.metadata.HostConditions;
+import dev.pando.http.host.FleetJson;
 import dev.pando.internal.format.ListedState;
 import java.util.List;
 import java.util.Optional;
@@ -224,7 +225,8 @@ final class ListGroupsCommand extends GroupsSubcommand {
                     .set("access", AccessReport.json(host.access()));
         }
         result.set("fleet", listing.fleet().map(ListGroupsCommand::toJson).orElse(null));
-        listing.troubles().stream().map(TroubleReport::json).forEach(result.putArray("troubles")::add);
+        ArrayNode troubles = result.putArray("troubles");
+        listing.troubles().forEach(trouble -> troubles.add(FleetJson.trouble(trouble, /* isWithheld= */ false)));
         return result;
     }
 
@@ -233,7 +235,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
                 .put("id", fleet.id().map(Object::toString).orElse(null))
                 .put("controller", fleet.controller().orElse(null))
                 .put("problem", fleet.problem());
-        running(fleet).map(Operations::toJson).forEach(result.putArray("operations")::add);
+        running(fleet).map(FleetJson::operation).forEach(result.putArray("operations")::add);
         return result;
     }
 }

@@ -9,13 +9,14 @@ import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.http.host.FleetJson;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * The subcommands of {@code pando groups} that list, follow and cancel operations, and the text and JSON formats of an
+ * The subcommands of {@code pando groups} that list, follow and cancel operations, and the text form of an
  * operation. An operation is a numbered task of several steps, such as moving all replicas off a host. The hosts run
  * it, so it outlives the command that started it.
  */
@@ -40,17 +41,6 @@ final class Operations {
         return line;
     }
 
-    static ObjectNode toJson(Operation operation) {
-        return Json.object()
-                .put("id", operation.id())
-                .put("kind", operation.kind())
-                .put("subject", operation.subject())
-                .put("state", state(operation))
-                .put("completed", operation.completed())
-                .put("remaining", operation.remaining())
-                .put("message", operation.message());
-    }
-
     private static String state(Operation operation) {
         return operation.state().name().toLowerCase(Locale.ROOT);
     }
@@ -71,7 +61,7 @@ final class Operations {
             List<Operation> operations = groups.operations();
             if (json) {
                 ObjectNode result = Json.object();
-                operations.stream().map(Operations::toJson).forEach(result.putArray("operations")::add);
+                operations.stream().map(FleetJson::operation).forEach(result.putArray("operations")::add);
                 environment.println(Json.line(result));
             } else if (operations.isEmpty()) {
                 environment.println("no operations");
@@ -113,7 +103,7 @@ final class Operations {
         @Override
         void run(PandoClient hosts, Groups groups) {
             Operation ended = groups.follow(id);
-            print(toJson(ended), describe(ended));
+            print(FleetJson.operation(ended), describe(ended));
             if (ended.state() != Operation.State.DONE) {
                 throw new CommandException("operation " + id
                         + " did not finish, and its completed steps stay in effect. " + withCliAdvice(ended.message()));

@@ -1,9 +1,6 @@
 package dev.pando.cli.groups;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Trouble;
-import dev.pando.cli.output.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,23 +57,5 @@ final class TroubleReport {
             lines.add("  - " + condition + remedy.command());
         }
         return lines;
-    }
-
-    static ObjectNode json(Trouble trouble) {
-        ObjectNode node = Json.object()
-                .put("kind", trouble.kind().label())
-                .put("notice", trouble.kind().isNotice())
-                .put("group", trouble.group())
-                .put("clusterId", trouble.cluster().map(Object::toString).orElse(null))
-                .put("host", trouble.host())
-                .put("description", trouble.description());
-        ArrayNode remedies = node.putArray("remedies");
-        for (Trouble.Remedy remedy : trouble.remedies()) {
-            remedies.addObject()
-                    .put("action", remedy.action().label())
-                    .put("when", remedy.condition())
-                    .put("command", remedy.command());
-        }
-        return node;
     }
 }

@@ -26,10 +26,6 @@ public final class DeleteCommand extends MapCommand {
             description = "Remove the key only if it has this version. Otherwise exit with 9.")
     private @Nullable Long ifVersion;
 
-    public DeleteCommand(CliContext environment) {
-        this(environment, MapAccess.standalone(environment));
-    }
-
     public DeleteCommand(CliContext environment, MapAccess access) {
         super(environment, access);
     }

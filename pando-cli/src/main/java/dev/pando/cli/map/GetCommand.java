@@ -35,10 +35,6 @@ public final class GetCommand extends MapCommand {
                     + " Default: linearizable.")
     private Consistency consistency = Consistency.LINEARIZABLE;
 
-    public GetCommand(CliContext environment) {
-        this(environment, MapAccess.standalone(environment));
-    }
-
     public GetCommand(CliContext environment, MapAccess access) {
         super(environment, access);
     }

@@ -33,10 +33,6 @@ public final class ListCommand extends MapCommand {
     @Option(names = "--keys-only", description = "Omit the values.")
     private boolean keysOnly;
 
-    public ListCommand(CliContext environment) {
-        this(environment, MapAccess.standalone(environment));
-    }
-
     public ListCommand(CliContext environment, MapAccess access) {
         super(environment, access);
     }

@@ -35,7 +35,7 @@ public abstract class MapAccess {
     private MapAccess() {}
 
     /** Returns access through a client of the command's own, which adds the connection options to the command. */
-    static MapAccess standalone(CliContext environment) {
+    public static MapAccess standalone(CliContext environment) {
         return new Standalone(environment);
     }
 

@@ -1,8 +1,8 @@
 package dev.pando.cli.map;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pando.cli.output.Json;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.http.json.Json;
 import dev.pando.recipes.MapValue;
 
 /** Formats keys and values, as JSON with the field names of the HTTP API, or as columns of a line. */

@@ -45,10 +45,6 @@ public final class PutCommand extends MapCommand {
             description = "Set the key only if it has this version, or no value if N is 0. Otherwise exit with 9.")
     private @Nullable Long ifVersion;
 
-    public PutCommand(CliContext environment) {
-        this(environment, MapAccess.standalone(environment));
-    }
-
     public PutCommand(CliContext environment, MapAccess access) {
         super(environment, access);
     }

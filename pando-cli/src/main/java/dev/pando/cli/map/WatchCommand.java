@@ -48,10 +48,6 @@ public final class WatchCommand extends MapCommand implements FollowingCommand {
             description = "Start with the changes after this version, such as the last one printed. Default: now.")
     private @Nullable Long after;
 
-    public WatchCommand(CliContext environment) {
-        this(environment, MapAccess.standalone(environment));
-    }
-
     public WatchCommand(CliContext environment, MapAccess access) {
         super(environment, access);
     }

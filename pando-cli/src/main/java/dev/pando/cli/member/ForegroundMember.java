@@ -7,10 +7,10 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.OwnUsage;
 import dev.pando.cli.support.ShutdownHook;
 import dev.pando.http.HttpServer;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -27,7 +27,6 @@ final class ForegroundMember {
     private final MemberOptions options;
     private final CliContext environment;
     private final String restartAdvice;
-    private final OwnUsage own = new OwnUsage();
     private volatile boolean closing;
 
     ForegroundMember(
@@ -49,9 +48,7 @@ final class ForegroundMember {
         try {
             printEvent("up");
             if (options.exitWithStdin()) {
-                Thread reader = new Thread(this::readInput, "pando-stdin");
-                reader.setDaemon(true);
-                reader.start();
+                Thread.ofPlatform().daemon().name("pando-stdin").start(this::readInput);
             }
             member.closed().join();
             http.ifPresent(HttpServer::close); // lets a pending removal request get its response
@@ -98,7 +95,7 @@ final class ForegroundMember {
     private String usage() {
         ObjectNode line = Json.object();
         line.put("event", "usage");
-        own.now(List.of(member)).describe(line);
+        OwnUsage.now(List.of(member)).describe(line);
         return Json.line(line);
     }
 

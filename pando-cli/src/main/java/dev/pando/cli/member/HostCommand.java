@@ -8,9 +8,9 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.ShutdownHook;
 import dev.pando.http.HttpServer;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -87,9 +87,7 @@ public final class HostCommand implements Callable<Integer> {
                                     data())
                             + (http == null ? "" : ", HTTP at " + http));
             if (exitWithStdin) {
-                Thread reader = new Thread(() -> closeAtEndOfInput(host), "pando-stdin");
-                reader.setDaemon(true);
-                reader.start();
+                Thread.ofPlatform().daemon().name("pando-stdin").start(() -> closeAtEndOfInput(host));
             }
             host.closed().join();
             reportClose(host);

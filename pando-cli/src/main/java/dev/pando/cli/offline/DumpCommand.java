@@ -3,12 +3,12 @@ package dev.pando.cli.offline;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Entry;
 import dev.pando.cli.options.OfflineOptions;
-import dev.pando.cli.output.Json;
 import dev.pando.cli.output.ServiceEntries;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.http.json.Json;
 import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.storage.store.Finding;
 import dev.pando.storage.store.LogVisitor;
@@ -114,7 +114,7 @@ public final class DumpCommand implements Callable<Integer> {
                 Json.putBytes(node, "payload", entry.payload());
                 note.ifPresent(text -> node.put("note", text));
                 decoded.ifPresent(details -> node.set("decoded", details));
-                print(Json.line(node));
+                print(node.toString());
             } else if (decoded.isPresent()) {
                 print(entry.index() + " " + entry.term() + " " + kind + " " + ServiceEntries.text(decoded.get()));
             } else if (note.isPresent()) {
@@ -123,7 +123,7 @@ public final class DumpCommand implements Callable<Integer> {
                 Json.putBytes(node, "payload", entry.payload());
                 String encoding = node.has("payload") ? "" : "base64 ";
                 print(entry.index() + " " + entry.term() + " " + kind + " " + encoding
-                        + TerminalText.escapeControls(Json.line(node.elements().next())));
+                        + TerminalText.escapeControls(node.elements().next().toString()));
             }
         }
 
@@ -136,7 +136,7 @@ public final class DumpCommand implements Callable<Integer> {
                 node.put("lostTo", last == 0 ? null : last);
                 why.ifPresent(finding -> node.setAll(OfflineOptions.json(finding)));
                 node.remove("index");
-                print(Json.line(node));
+                print(node.toString());
             } else {
                 String which = last == first ? "" + first : first + " to " + (last == 0 ? "?" : last);
                 print(which + " lost: " + why.map(OfflineOptions::text).orElse("no file contains these entries."));

@@ -7,7 +7,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.offline.DuplicateOverride;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.StorageException;

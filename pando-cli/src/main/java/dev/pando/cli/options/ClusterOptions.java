@@ -3,7 +3,7 @@ package dev.pando.cli.options;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.CommonFlags;
-import dev.pando.cli.support.Failures;
+import dev.pando.internal.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,18 +3,18 @@ package dev.pando.cli.options;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.MachineHaltedException;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.ProcessArguments;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -22,22 +22,18 @@ import picocli.CommandLine.Spec;
  * Their parameters are names and values that users choose, so they may look like options, or contain any character.
  * {@link #call} checks the parameters, calls {@link #run}, and then {@link #release}, even after a failure.
  */
-public abstract class DataCommand implements Callable<Integer> {
+public abstract class DataCommand extends CheckedOptions implements Callable<Integer> {
     protected final CliContext environment;
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     protected boolean json;
-
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    protected CommandSpec spec;
 
     protected DataCommand(CliContext environment) {
         this.environment = environment;
     }
 
     @Spec
-    final void setSpec(CommandSpec command) {
-        spec = command;
+    final void configureParser(CommandSpec command) {
         // Otherwise the value -hello would count as -h, and the command would succeed without doing anything.
         command.parser().posixClusteredShortOptionsAllowed(false);
     }
@@ -83,10 +79,6 @@ public abstract class DataCommand implements Callable<Integer> {
     /** Points out a likely mistake on standard error. The command continues. */
     protected final void hint(String text) {
         environment.err().println(spec.qualifiedName().strip() + ": " + text);
-    }
-
-    protected final ParameterException usageError(String message) {
-        return new ParameterException(spec.commandLine(), message);
     }
 
     protected final void requireAtLeast(long min, String option, @Nullable Long value) {

@@ -2,9 +2,10 @@ package dev.pando.cli.options;
 
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import dev.pando.cli.support.Failures;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.http.HttpOptions;
 import dev.pando.http.ServedMap;
+import dev.pando.internal.Failures;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
@@ -15,15 +16,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Options of the commands that run a member. */
-public final class MemberOptions {
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec command;
+public final class MemberOptions extends CheckedOptions {
 
     @Mixin
     private Placement placement;
@@ -129,7 +125,7 @@ public final class MemberOptions {
             options = placement.applyTo(isWitness ? asWitness(options) : options);
             return withStore(network.withAccess(options, placement).priority(priority));
         } catch (IllegalArgumentException e) {
-            throw new CommandLine.ParameterException(command.commandLine(), Failures.messageOf(e), e);
+            throw new CommandLine.ParameterException(spec.commandLine(), Failures.messageOf(e), e);
         }
     }
 
@@ -140,9 +136,7 @@ public final class MemberOptions {
      */
     public void rejectOnWitness(boolean isGiven, String flag, String reason) {
         if (isWitness && isGiven) {
-            throw new CommandLine.ParameterException(
-                    command.commandLine(),
-                    "--witness cannot be combined with " + flag + ", because a witness " + reason);
+            throw usageError("--witness cannot be combined with " + flag + ", because a witness " + reason);
         }
     }
 

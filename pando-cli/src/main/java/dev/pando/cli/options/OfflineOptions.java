@@ -5,7 +5,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
+import dev.pando.internal.Failures;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.offline.OfflineDirectory;

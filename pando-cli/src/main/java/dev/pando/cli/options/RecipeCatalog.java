@@ -28,7 +28,7 @@ public final class RecipeCatalog {
     /** The state machines of the recipe's kind that have not been retired. */
     private final List<MachineStatus> candidates;
 
-    /** Whether the member does not name the cluster's state machines: it is a witness, or an older version. */
+    /** Whether the member does not name the cluster's state machines: it is a witness, or it lists none. */
     private final boolean areNamesUnknown;
 
     private final boolean isFromWitness;

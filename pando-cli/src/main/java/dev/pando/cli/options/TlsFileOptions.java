@@ -1,7 +1,8 @@
 package dev.pando.cli.options;
 
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.ErrorReport;
-import dev.pando.cli.support.Failures;
+import dev.pando.internal.Failures;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.CredentialFiles;
@@ -16,22 +17,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * The TLS options of all commands that listen or connect: the files with their certificate, their private key and the
  * certificate authorities that they trust.
  */
-public final class TlsFileOptions {
+public final class TlsFileOptions extends CheckedOptions {
     private static final String KEY_STORE_PASSWORD = "PANDO_TLS_KEYSTORE_PASSWORD";
     private static final String KEY_PASSWORD = "PANDO_TLS_KEY_PASSWORD";
     private static final String TRUST_STORE_PASSWORD = "PANDO_TLS_TRUSTSTORE_PASSWORD";
-
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec command;
 
     @Option(
             names = "--tls-dir",
@@ -164,7 +159,7 @@ public final class TlsFileOptions {
     /** Takes the files that no other flag names from the directory. The host is null for a client. */
     private void takeDefaults(TlsDirectory files, @Nullable Supplier<String> ownHost) {
         if (!Files.isDirectory(files.path())) {
-            throw new CommandLine.ParameterException(command.commandLine(), files.describeAbsence());
+            throw usageError(files.describeAbsence());
         }
         if (authorities == null && trustStore == null) {
             authorities = files.authorities();
@@ -184,23 +179,23 @@ public final class TlsFileOptions {
 
     /** Returns whether any TLS flag was given, and checks that the flags fit together. */
     private boolean isEnabled() {
-        require(
+        check(
                 keyStore != null || (keyStorePassword == null && alias == null && keyPassword == null),
                 "--tls-keystore-password-file, --tls-key-alias and --tls-key-password-file require --tls-keystore");
-        require(
+        check(
                 trustStore != null || trustStorePassword == null,
                 "--tls-truststore-password-file requires --tls-truststore");
-        require(
+        check(
                 keyStore == null || (certificate == null && key == null),
                 "--tls-keystore replaces --tls-cert and --tls-key; give one or the other");
-        require(trustStore == null || authorities == null, "--tls-truststore replaces --tls-ca; give one or the other");
+        check(trustStore == null || authorities == null, "--tls-truststore replaces --tls-ca; give one or the other");
         if (Stream.of(certificate, key, authorities, keyStore, trustStore, expectedName, memberMark)
                         .allMatch(Objects::isNull)
                 && spiffeMembers.isEmpty()
                 && spiffeClients.isEmpty()) {
             return false;
         }
-        require(
+        check(
                 (keyStore != null || (certificate != null && key != null))
                         && (trustStore != null || authorities != null),
                 "--tls-cert, --tls-key and --tls-ca must be given together; --tls-keystore replaces the first two, and"
@@ -224,12 +219,6 @@ public final class TlsFileOptions {
         return password == null ? () -> new char[0] : password;
     }
 
-    private void require(boolean condition, String message) {
-        if (!condition) {
-            throw usageError(message, null);
-        }
-    }
-
     /**
      * Returns the options with which a member's process connects as a client. They recognise members as that member
      * does, which by default is by its own SPIFFE id, if it has one.
@@ -242,8 +231,8 @@ public final class TlsFileOptions {
         }
     }
 
-    private CommandLine.ParameterException usageError(String message, @Nullable Throwable cause) {
-        return new CommandLine.ParameterException(command.commandLine(), message, cause);
+    private CommandLine.ParameterException usageError(String message, Throwable cause) {
+        return new CommandLine.ParameterException(spec.commandLine(), message, cause);
     }
 
     /** Converts TLS options with PEM files to command-line arguments for another process. */

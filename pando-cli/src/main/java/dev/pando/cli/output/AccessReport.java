@@ -2,12 +2,12 @@ package dev.pando.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.AccessStatus;
 import dev.pando.GroupListing;
 import dev.pando.Status;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.core.membership.MemberId;
+import dev.pando.http.status.StatusJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,20 +47,7 @@ public final class AccessReport {
     }
 
     public static JsonNode json(Optional<AccessStatus> reported) {
-        return reported.<JsonNode>map(AccessReport::toJson).orElse(NullNode.getInstance());
-    }
-
-    private static JsonNode toJson(AccessStatus access) {
-        ObjectNode node = Json.object()
-                .put("mode", access.mode().toString())
-                .put("hash", access.hash())
-                .put("problem", access.problem())
-                .put("denials", access.denials());
-        if (!access.certificateProblem().isEmpty()) {
-            node.put("certificateProblem", access.certificateProblem());
-        }
-        access.certificateExpiry().ifPresent(expiry -> node.put("certificateExpiry", expiry.toString()));
-        return node;
+        return reported.<JsonNode>map(StatusJson::access).orElse(NullNode.getInstance());
     }
 
     private void add(String address, Optional<AccessStatus> reported) {

@@ -8,7 +8,7 @@ import dev.pando.backup.NewFile;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
+import dev.pando.internal.Failures;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

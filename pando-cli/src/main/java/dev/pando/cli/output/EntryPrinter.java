@@ -2,6 +2,7 @@ package dev.pando.cli.output;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Entry;
+import dev.pando.http.json.Json;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -40,7 +41,7 @@ public interface EntryPrinter {
         return entry -> {
             ObjectNode node = toJson(entry);
             services.decode(entry).ifPresent(decoded -> node.set("decoded", decoded));
-            byte[] line = Json.line(node).getBytes(StandardCharsets.UTF_8);
+            byte[] line = node.toString().getBytes(StandardCharsets.UTF_8);
             out.write(line, 0, line.length);
             out.write('\n');
         };

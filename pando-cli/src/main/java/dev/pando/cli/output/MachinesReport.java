@@ -6,10 +6,11 @@ import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MachinesStatus.Versions;
 import dev.pando.Status;
-import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.http.status.StatusJson;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the state machines of the member that reported a status, as text or JSON. */
@@ -32,15 +33,7 @@ final class MachinesReport {
         node.put("trouble", machines.trouble());
         ArrayNode details = node.putArray("details");
         for (MachineStatus machine : machines.details()) {
-            ObjectNode detail = details.addObject()
-                    .put("name", machine.name())
-                    .put("kind", machine.kind())
-                    .put("state", machine.state())
-                    .put("haltedIndex", machine.haltedIndex())
-                    .put("trouble", machine.trouble())
-                    .put("remedy", machine.remedy())
-                    .put("skipCommand", machine.remedy().equals("skip") ? command(machine) : null);
-            addVersions(detail, machine.versions());
+            details.add(StatusJson.machine(status, Optional.ofNullable(group), machine, /* mayRead= */ true));
         }
         return node;
     }
@@ -87,23 +80,7 @@ final class MachinesReport {
     }
 
     private String command(MachineStatus machine) {
-        String via = status.members().stream()
-                .filter(member -> member.id().equals(status.self()))
-                .map(MemberStatus::address)
-                .findAny()
-                .orElse("HOST:PORT");
-        return "pando " + machine.remedy() + " " + machine.haltedIndex() + (group == null ? "" : " --group " + group)
-                + " --via " + via;
-    }
-
-    private static void addVersions(ObjectNode machine, Versions versions) {
-        if (!versions.equals(Versions.NONE)) {
-            ObjectNode node = machine.putObject("versions");
-            node.put("supported", versions.supported());
-            node.put("active", versions.active());
-            ArrayNode awaited = node.putArray("awaited");
-            versions.awaited().forEach(member -> awaited.add(member.toString()));
-        }
+        return StatusJson.haltCommand(status, Optional.ofNullable(group), machine);
     }
 
     /** Returns a paragraph with a line for each state machine that has a version; empty if none has. */

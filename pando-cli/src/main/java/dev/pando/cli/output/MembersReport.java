@@ -6,6 +6,7 @@ import dev.pando.Members;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
 import dev.pando.core.membership.MemberId;
+import dev.pando.http.json.Json;
 import java.util.List;
 
 /** Renders a cluster's member list as text or JSON. */
@@ -33,7 +34,7 @@ public final class MembersReport {
             each.put("role", member.role());
             each.put("witness", member.isWitness());
             each.put("state", member.state());
-            StatusReport.putKnown(each, "lag", member.lag());
+            Json.putKnown(each, "lag", member.lag());
         }
     }
 

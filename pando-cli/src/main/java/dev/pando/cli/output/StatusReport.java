@@ -2,16 +2,16 @@ package dev.pando.cli.output;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pando.Alarm;
 import dev.pando.MemberEvent;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
 import dev.pando.core.membership.MemberId;
+import dev.pando.http.json.Json;
+import dev.pando.http.status.StatusJson;
 import dev.pando.internal.format.MemberState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -37,28 +37,13 @@ public final class StatusReport {
         node.put("protocolLevel", status.protocolLevel());
         node.set("access", AccessReport.json(Optional.of(status.access())));
         ArrayNode alarms = node.putArray("alarms");
-        for (Alarm alarm : status.alarms()) {
-            ObjectNode each = alarms.addObject();
-            each.put("kind", alarm.kind().name().toLowerCase(Locale.ROOT));
-            alarm.members().stream().map(MemberId::toString).forEach(each.putArray("members")::add);
-            each.put("message", alarm.message());
-            each.put("command", command(alarm, flags));
-        }
-        addFailures(node, status);
+        status.alarms().forEach(alarm -> alarms.add(StatusJson.alarm(alarm, flags, /* mayRead= */ true)));
+        StatusJson.addFailures(node, status, /* mayRead= */ true);
         ArrayNode members = node.putArray("members");
         for (MemberStatus member : status.members()) {
-            ObjectNode each = members.addObject();
-            each.put("id", member.id().toString());
-            each.put("address", member.address());
-            each.put("role", member.role());
-            each.put("witness", member.isWitness());
-            each.put("state", member.state());
-            putKnown(each, "matchIndex", member.matchIndex());
-            putKnown(each, "lag", member.lag());
-            putKnown(each, "percent", member.percent());
-            putKnown(each, "lastContactMs", member.lastContactMs());
-            putKnown(each, "roundTripMicros", member.roundTripMicros());
-            putKnown(each, "protocolLevel", member.protocolLevel());
+            ObjectNode each = StatusJson.member(member);
+            members.add(each);
+            Json.putKnown(each, "percent", member.percent());
             each.set("access", AccessReport.json(AccessReport.ofMember(status, member.id())));
         }
         machines(status, group).ifPresent(machines -> node.set("machines", machines.json()));
@@ -74,25 +59,6 @@ public final class StatusReport {
             each.put("detail", event.detail());
         }
         return node;
-    }
-
-    private static void addFailures(ObjectNode node, Status status) {
-        ArrayNode failures = node.putArray("failures");
-        for (Status.Failure failure : status.failures()) {
-            failures.addObject()
-                    .put("kind", failure.kind().label())
-                    .put("member", failure.member().toString())
-                    .put("message", failure.message());
-        }
-    }
-
-    /** Writes null for the library's -1 (unknown), which consumers would mistake for a value. */
-    static void putKnown(ObjectNode node, String key, long value) {
-        if (value < 0) {
-            node.putNull(key);
-        } else {
-            node.put(key, value);
-        }
     }
 
     /** @param before the previous status, used to compute rates; null if there is none */
@@ -138,13 +104,10 @@ public final class StatusReport {
     public static String alarms(Status status, String flags) {
         return status.alarms().stream()
                 .map(alarm -> "ALARM       %s%n            To settle it: %s%n"
-                        .formatted(TerminalText.escape(alarm.message()), TerminalText.escape(command(alarm, flags))))
+                        .formatted(
+                                TerminalText.escape(alarm.message()),
+                                TerminalText.escape(StatusJson.alarmCommand(alarm, flags))))
                 .collect(Collectors.joining());
-    }
-
-    /** @param flags the caller's own {@code --via} and {@code --group}, because the leader may run an older release */
-    private static String command(Alarm alarm, String flags) {
-        return alarm.command() + (alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "") + " " + flags;
     }
 
     /** The status has the state machines of the reporting member only. */

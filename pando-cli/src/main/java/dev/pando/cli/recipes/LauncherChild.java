@@ -63,9 +63,7 @@ final class LauncherChild {
 
     /** Reads the parent's reports on a new thread. The parent's death counts as {@link Event#KILL}. */
     void listen(Consumer<Event> listener) {
-        Thread reader = new Thread(() -> readReports(listener), "pando-lock-parent");
-        reader.setDaemon(true);
-        reader.start();
+        Thread reader = Thread.ofPlatform().daemon().name("pando-lock-parent").start(() -> readReports(listener));
         // A JVM delays its exit for a thread that is blocked in a read.
         Runtime.getRuntime().addShutdownHook(new Thread(reader::interrupt));
     }

@@ -9,7 +9,6 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -23,12 +22,9 @@ import picocli.CommandLine.Parameters;
             "With --json: one object with file, cluster, lastIndex, lastTerm, bytes and snapshotIndex (absent without"
                     + " a snapshot)."
         })
-public final class BackupCommand extends RemoteCommand {
+public final class BackupCommand extends ReportingCommand {
     @Parameters(paramLabel = "FILE", description = "The backup file; must not exist yet.")
     private Path file = Path.of("");
-
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
 
     public BackupCommand(CliContext environment) {
         super(environment);

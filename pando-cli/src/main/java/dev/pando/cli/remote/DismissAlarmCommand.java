@@ -6,7 +6,6 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 @Command(
         name = "dismiss-alarm",
@@ -17,9 +16,7 @@ import picocli.CommandLine.Option;
             "Also ends the alarm about a conflict with a recovered cluster, until the two clusters meet again.",
             "With --json: one object with dismissed (true)."
         })
-public final class DismissAlarmCommand extends RemoteCommand {
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
+public final class DismissAlarmCommand extends ReportingCommand {
 
     public DismissAlarmCommand(CliContext environment) {
         super(environment);
@@ -34,7 +31,7 @@ public final class DismissAlarmCommand extends RemoteCommand {
         }
         String text =
                 alarms.isEmpty() ? "there is no alarm" : "the alarm is dismissed, and every member keeps its state";
-        environment.println(json ? Json.line(Json.object().put("dismissed", true)) : text);
+        report(Json.object().put("dismissed", true), text);
         if (alarms.stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.RECOVERY_CONFLICT)) {
             environment
                     .err()

@@ -20,12 +20,9 @@ import picocli.CommandLine.Option;
                     + " the alarm about a conflict between the two. Without --yes, only prints the plan.",
             "With --json: one object with cluster (the one that continues) and givenUp (true or false)."
         })
-public final class GiveUpOldCommand extends RemoteCommand {
+public final class GiveUpOldCommand extends ReportingCommand {
     @Option(names = "--yes", description = "Give up the old cluster.")
     private boolean isConfirmed;
-
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
 
     public GiveUpOldCommand(CliContext environment) {
         super(environment);

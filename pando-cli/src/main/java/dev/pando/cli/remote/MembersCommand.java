@@ -7,7 +7,6 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.output.MembersReport;
 import dev.pando.cli.support.CliContext;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 @Command(
         name = "members",
@@ -17,9 +16,7 @@ import picocli.CommandLine.Option;
                     + " current membership), and members with id, address, role, state and lag (entries behind"
                     + " the leader). Unknown values are null."
         })
-public final class MembersCommand extends RemoteCommand {
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
+public final class MembersCommand extends ReportingCommand {
 
     public MembersCommand(CliContext environment) {
         super(environment);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
                     + " before the deadline is due again. The leader and the member at --via must both be halted at it.",
             "With --json: one object with postponed (the index)."
         })
-public final class PostponeDeadlineCommand extends RemoteCommand {
+public final class PostponeDeadlineCommand extends ReportingCommand {
     @Option(
             names = "--for",
             required = true,
@@ -29,9 +29,6 @@ public final class PostponeDeadlineCommand extends RemoteCommand {
             converter = DurationConverter.class,
             description = "The time from now until the deadline is due again, such as 30m or 1h.")
     private Duration delay = Duration.ZERO;
-
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
 
     @Parameters(paramLabel = "INDEX", description = "The index of the halt, from `pando status`.")
     private long index;
@@ -51,9 +48,6 @@ public final class PostponeDeadlineCommand extends RemoteCommand {
         try (PandoClient connected = connect()) {
             runOnMachine(() -> connected.postponeDeadline(index, delay));
         }
-        environment.println(
-                json
-                        ? Json.line(Json.object().put("postponed", index))
-                        : "the deadline at entry " + index + " is postponed");
+        report(Json.object().put("postponed", index), "the deadline at entry " + index + " is postponed");
     }
 }

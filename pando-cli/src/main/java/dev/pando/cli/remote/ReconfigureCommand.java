@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "With --json: one object with promoted, demoted and removed (ids), and the resulting"
                     + " rosterIndex and members."
         })
-public final class ReconfigureCommand extends RemoteCommand {
+public final class ReconfigureCommand extends ReportingCommand {
     @Option(
             names = "--promote",
             paramLabel = MemberSelector.LABEL,
@@ -61,9 +61,6 @@ public final class ReconfigureCommand extends RemoteCommand {
             description = "Apply even if the responding members would not form a quorum. Nothing commits"
                     + " until the others return, so use it only if they will.")
     private boolean isForced;
-
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
 
     public ReconfigureCommand(CliContext environment) {
         super(environment);

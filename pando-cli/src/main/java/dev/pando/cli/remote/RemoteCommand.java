@@ -3,6 +3,7 @@ package dev.pando.cli.remote;
 import dev.pando.PandoClient;
 import dev.pando.RaftException;
 import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
@@ -10,23 +11,16 @@ import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * The base of the commands that reach a running cluster through a client, such as {@code pando transfer}. It holds the
  * connection options, and adds advice to the errors of admin operations.
  */
-abstract class RemoteCommand implements Callable<Integer> {
+abstract class RemoteCommand extends CheckedOptions implements Callable<Integer> {
     final CliContext environment;
 
     @Mixin
     ClientOptions client = new ClientOptions();
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec spec;
 
     RemoteCommand(CliContext environment) {
         this.environment = environment;
@@ -44,10 +38,6 @@ abstract class RemoteCommand implements Callable<Integer> {
 
     final PandoClient connect() {
         return client.connect(environment.library());
-    }
-
-    final ParameterException usageError(String message) {
-        return new ParameterException(spec.commandLine(), message);
     }
 
     /** Runs a membership change or a leadership transfer; see {@link #runWithAdvice}. */

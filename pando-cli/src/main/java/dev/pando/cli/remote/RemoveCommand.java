@@ -7,7 +7,6 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.core.membership.MemberId;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -18,9 +17,7 @@ import picocli.CommandLine.Parameters;
                     + " it is reachable.",
             "With --json: one object with removed (the id) and address (null if no member had that id)."
         })
-public final class RemoveCommand extends RemoteCommand {
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
+public final class RemoveCommand extends ReportingCommand {
 
     @Parameters(paramLabel = MemberSelector.LABEL, description = "The member to remove: " + MemberSelector.DESCRIPTION)
     private String name = "";
@@ -37,13 +34,7 @@ public final class RemoveCommand extends RemoteCommand {
             MemberId id = member.id();
             runOnMembers(() -> connected.remove(id));
         }
-        if (json) {
-            ObjectNode node = Json.object();
-            node.put("removed", member.id().toString());
-            node.put("address", member.address());
-            environment.out().println(Json.line(node));
-        } else {
-            environment.out().println("member " + member + " is removed");
-        }
+        ObjectNode result = Json.object().put("removed", member.id().toString()).put("address", member.address());
+        report(result, "member " + member + " is removed");
     }
 }

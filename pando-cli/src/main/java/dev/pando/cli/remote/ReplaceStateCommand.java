@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
                     + " long that takes. ",
             "With --json: one object with member (the id), address and replaced (true or false)."
         })
-public final class ReplaceStateCommand extends RemoteCommand {
+public final class ReplaceStateCommand extends ReportingCommand {
     private static final int POLL_MS = 1000;
 
     /** After a long copy, the leader's status may show the member as halted or stuck for a few more polls. */
@@ -40,9 +40,6 @@ public final class ReplaceStateCommand extends RemoteCommand {
             description = "Replace the state even if no majority has outvoted the member. Without this option, such a"
                     + " member is left unchanged.")
     private boolean isConfirmed;
-
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
 
     @Parameters(paramLabel = "MEMBER", description = "The member whose state is wrong: " + MemberSelector.DESCRIPTION)
     private String name = "";
@@ -73,7 +70,7 @@ public final class ReplaceStateCommand extends RemoteCommand {
                     ? "the state of member " + member + " is replaced"
                     : "nothing was changed, because no majority has outvoted member " + member
                             + "; add --yes to discard its state permanently";
-            environment.println(json ? Json.line(result) : text);
+            report(result, text);
             if (replaces && !json) {
                 environment.println("if that member still runs the release that diverged, roll it back now, and"
                         + " do not continue the rollout");

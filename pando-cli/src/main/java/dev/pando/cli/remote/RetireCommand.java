@@ -18,12 +18,9 @@ import picocli.CommandLine.Parameters;
                     + " again. Without --yes, changes nothing.",
             "With --json: one object with machine (the name) and retired (true or false)."
         })
-public final class RetireCommand extends RemoteCommand {
+public final class RetireCommand extends ReportingCommand {
     @Option(names = "--yes", description = "Perform the retirement.")
     private boolean isConfirmed;
-
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
 
     @Parameters(paramLabel = "NAME", description = "The state machine's name, from `pando status`.")
     private String name = "";
@@ -42,7 +39,7 @@ public final class RetireCommand extends RemoteCommand {
             isRetired =
                     isConfirmed || MachineState.RETIRED.matches(find(connected).state());
         }
-        environment.out().println(json ? json(isRetired) : text(isRetired));
+        report(Json.object().put("machine", name).put("retired", isRetired), text(isRetired));
     }
 
     private MachineStatus find(PandoClient connected) {
@@ -52,10 +49,6 @@ public final class RetireCommand extends RemoteCommand {
                 .findAny()
                 .orElseThrow(() -> new CommandException("the cluster reports no state machine '" + name
                         + "'; `pando status " + client.asFlags() + "` lists its state machines"));
-    }
-
-    private String json(boolean isRetired) {
-        return Json.line(Json.object().put("machine", name).put("retired", isRetired));
     }
 
     private String text(boolean isRetired) {

@@ -14,9 +14,7 @@ import picocli.CommandLine.Parameters;
                     + " must both be halted at it, and all members must confirm that they have not applied it.",
             "With --json: one object with skipped (the index)."
         })
-public final class SkipCommand extends RemoteCommand {
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
+public final class SkipCommand extends ReportingCommand {
 
     @Option(
             names = "--force",
@@ -40,6 +38,6 @@ public final class SkipCommand extends RemoteCommand {
         try (PandoClient connected = connect()) {
             runOnMachine(force ? () -> connected.forceSkip(index) : () -> connected.skip(index));
         }
-        environment.println(json ? Json.line(Json.object().put("skipped", index)) : "entry " + index + " is skipped");
+        report(Json.object().put("skipped", index), "entry " + index + " is skipped");
     }
 }

@@ -33,15 +33,12 @@ import picocli.CommandLine.Option;
                     + " (highest supported). The status and each member also have access, with mode, hash, problem"
                     + " and denials. With the JDBC driver, writeLock has holder, heldMs and waiting. Unknown values are null. See docs/operations/monitoring.md."
         })
-public final class StatusCommand extends RemoteCommand implements FollowingCommand {
+public final class StatusCommand extends ReportingCommand implements FollowingCommand {
     /** Moves the cursor to the top left. Overwriting each line instead of clearing the screen avoids flicker. */
     private static final String HOME = "\u001b[H";
 
     private static final String REST_OF_LINE = "\u001b[K";
     private static final String REST_OF_SCREEN = "\u001b[J";
-
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
 
     @Option(
             names = "--watch",

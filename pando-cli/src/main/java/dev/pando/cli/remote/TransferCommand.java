@@ -10,7 +10,6 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -20,9 +19,7 @@ import picocli.CommandLine.Parameters;
                     + " until it is the leader. Appends continue under the new leader without duplicates.",
             "With --json: one object with the resulting term and leader (an id)."
         })
-public final class TransferCommand extends RemoteCommand {
-    @Option(names = "--json", description = "Print one JSON object.")
-    private boolean json;
+public final class TransferCommand extends ReportingCommand {
 
     @Parameters(
             arity = "0..1",
@@ -46,13 +43,9 @@ public final class TransferCommand extends RemoteCommand {
             runOnMembers(operation);
             updated = connected.status();
         }
-        if (json) {
-            ObjectNode node = Json.object();
-            node.put("term", updated.term());
-            node.put("leader", updated.leader().map(MemberId::toString).orElse(null));
-            environment.out().println(Json.line(node));
-        } else {
-            environment.out().println(MembersReport.leader(updated));
-        }
+        ObjectNode node = Json.object();
+        node.put("term", updated.term());
+        node.put("leader", updated.leader().map(MemberId::toString).orElse(null));
+        report(node, MembersReport.leader(updated));
     }
 }

@@ -74,9 +74,7 @@ public final class DefaultQuotas {
     /** Starts a thread that ends when the member or host has stopped. */
     public static DefaultQuotas start(Map<String, Recipe> recipes, long limitBytes, CompletableFuture<?> stopped) {
         DefaultQuotas quotas = new DefaultQuotas(recipes, MapBudget.of(limitBytes));
-        Thread thread = new Thread(() -> quotas.poll(stopped), "pando-quotas");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("pando-quotas").start(() -> quotas.poll(stopped));
         return quotas;
     }
 

@@ -5,20 +5,17 @@ import com.sun.management.ThreadMXBean;
 import dev.pando.Member;
 import java.lang.management.ManagementFactory;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 
 /** Measures the resource usage of this process. */
 public final class OwnUsage {
-    /** By thread id. Terminated threads keep their last value, so that the sum never decreases. */
-    private final Map<Long, Long> allocatedBytes = new HashMap<>();
+    private OwnUsage() {}
 
     /**
      * Returns the cumulative usage.
      *
      * @param members the members running in this process
      */
-    public Usage now(Collection<Member> members) {
+    public static Usage now(Collection<Member> members) {
         return new Usage(
                 cpuNs(),
                 allocated(),
@@ -30,18 +27,9 @@ public final class OwnUsage {
         return ns < 0 ? Double.NaN : ns;
     }
 
-    private synchronized double allocated() {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        if (!threads.isThreadAllocatedMemorySupported() || !threads.isThreadAllocatedMemoryEnabled()) {
-            return Double.NaN;
-        }
-        long[] ids = threads.getAllThreadIds();
-        long[] bytes = threads.getThreadAllocatedBytes(ids);
-        for (int i = 0; i < ids.length; i++) {
-            allocatedBytes.merge(ids[i], bytes[i], Math::max); // a thread that just ended reports -1
-        }
-        return allocatedBytes.values().stream()
-                .mapToLong(each -> Math.max(0, each))
-                .sum();
+    /** Includes the threads that have ended, so the result never decreases. */
+    private static double allocated() {
+        long bytes = ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
+        return bytes < 0 ? Double.NaN : bytes;
     }
 }

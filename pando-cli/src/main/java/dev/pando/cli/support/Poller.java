@@ -11,11 +11,8 @@ public final class Poller implements AutoCloseable {
     private final ScheduledExecutorService executor;
 
     private Poller(Runnable poll) {
-        executor = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "pando-progress");
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name("pando-progress").factory());
         executor.scheduleWithFixedDelay(poll, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 

@@ -28,9 +28,7 @@ public enum Preloader {
     /** Returns a future that completes when the classes are initialized, and never fails. */
     public CompletableFuture<Void> start() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = new Thread(() -> initializeClasses(done), "pando-preload");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("pando-preload").start(() -> initializeClasses(done));
         return done;
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.cli.support;
 
+import dev.pando.internal.Failures;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -15,8 +15,7 @@ final class OwnUsageTest {
 
     @Test
     void allocationsOfATerminatedThreadStillCount() throws InterruptedException {
-        OwnUsage own = new OwnUsage();
-        Usage before = own.now(List.of());
+        Usage before = OwnUsage.now(List.of());
         CountDownLatch isAllocated = new CountDownLatch(1);
         CountDownLatch isSeen = new CountDownLatch(1);
         Thread thread = new Thread(() -> {
@@ -30,10 +29,10 @@ final class OwnUsageTest {
         });
         thread.start();
         isAllocated.await();
-        own.now(List.of());
+        OwnUsage.now(List.of());
         isSeen.countDown();
         thread.join();
-        Usage after = own.now(List.of()).since(before);
+        Usage after = OwnUsage.now(List.of()).since(before);
         assertThat(allocated).hasSize(BYTES);
         assertThat(after.allocatedBytes()).isGreaterThanOrEqualTo(BYTES);
         assertThat(before.cpuNs()).isPositive();

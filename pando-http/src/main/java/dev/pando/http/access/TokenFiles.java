@@ -3,7 +3,7 @@ package dev.pando.http.access;
 import dev.pando.access.AuditLog;
 import dev.pando.core.encoding.Utf8Text;
 import dev.pando.http.connection.BlockingExecutors;
-import dev.pando.http.problem.Failures;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -25,8 +25,6 @@ public final class BlockingExecutors {
     }
 
     private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, "pando-http-" + name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().daemon().name("pando-http-" + name).unstarted(task);
     }
 }

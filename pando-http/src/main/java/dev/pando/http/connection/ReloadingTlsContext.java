@@ -52,9 +52,7 @@ public final class ReloadingTlsContext extends SslContextFactory.Server {
                 () -> {
                     watch(scheduler, threadName);
                     if (!isReloading.getAndSet(true)) {
-                        Thread thread = new Thread(this::reloadFiles, threadName);
-                        thread.setDaemon(true);
-                        thread.start();
+                        Thread.ofPlatform().daemon().name(threadName).start(this::reloadFiles);
                     }
                 },
                 everyMs,

@@ -26,8 +26,10 @@ import java.util.stream.Collectors;
  * Builds the response to {@code GET /fleet} from two sources. The {@link Fleet} is this host's own view of the hosts
  * and their operations; a standalone host has none. The {@link GroupListing} was collected from all hosts, and is
  * missing if that failed or is still in flight. The response has only what its caller may see. Stateless.
+ *
+ * <p>The CLI prints operations and troubles in the same form.
  */
-final class FleetJson {
+public final class FleetJson {
     private static final int MAX_GROUPS = 100;
     private static final int MAX_TROUBLES_PER_KIND = 20;
     private static final String UNKNOWN = "unknown";
@@ -110,7 +112,7 @@ final class FleetJson {
                 .putNull("access");
     }
 
-    private static ObjectNode operation(Fleet.Operation operation) {
+    public static ObjectNode operation(Fleet.Operation operation) {
         return Json.object()
                 .put("id", operation.id())
                 .put("kind", operation.kind())
@@ -176,7 +178,7 @@ final class FleetJson {
         }
     }
 
-    private static ObjectNode trouble(Trouble trouble, boolean isWithheld) {
+    public static ObjectNode trouble(Trouble trouble, boolean isWithheld) {
         ObjectNode node = Json.object()
                 .put("kind", trouble.kind().label())
                 .put("notice", trouble.kind().isNotice())

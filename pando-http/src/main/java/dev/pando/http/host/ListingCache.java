@@ -1,7 +1,7 @@
 package dev.pando.http.host;
 
 import dev.pando.GroupListing;
-import dev.pando.http.problem.Failures;
+import dev.pando.internal.Failures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;

@@ -11,15 +11,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.http.problem.ClientText;
-import dev.pando.http.problem.Failures;
 import dev.pando.http.problem.ProblemException;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.function.BiConsumer;
 
-/** JSON helpers for requests and responses. */
+/** JSON helpers for requests and responses. The CLI uses them to print the same fields. */
 public final class Json {
     /** The length of the largest payload in Base64. */
     private static final int MAX_STRING = LogEntry.MAX_PAYLOAD_BYTES / 3 * 4 + 4;

@@ -20,6 +20,7 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StaleRosterException;
 import dev.pando.StorageFailedException;
+import dev.pando.internal.Failures;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.pando.http.request;
 
-import dev.pando.http.problem.Failures;
 import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
+import dev.pando.internal.Failures;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.io.Content;

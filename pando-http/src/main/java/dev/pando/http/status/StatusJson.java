@@ -25,7 +25,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Encodes a cluster's status and membership as JSON. */
+/**
+ * Encodes a cluster's status and membership as JSON. The CLI prints the same parts. Without {@code mayRead}, a part
+ * omits the texts that can quote a command.
+ */
 public final class StatusJson {
     /** Replaces the text of a failure, which may quote a command. */
     public static final String WITHHELD = "The details need the role 'read'.";
@@ -52,19 +55,23 @@ public final class StatusJson {
         node.put("obstacle", status.obstacle());
         node.put("notReady", whyNotReady(member.readiness(), rights));
         ArrayNode alarms = node.putArray("alarms");
-        status.alarms().forEach(alarm -> alarms.add(alarm(alarm, member, rights)));
-        addFailures(node, status, rights);
+        boolean mayRead = rights.hasOnWholeGroup(AccessRole.READ);
+        String flags = member.group().map(name -> "--group " + name + " ").orElse("") + "--via "
+                + member.self().address();
+        status.alarms().forEach(alarm -> alarms.add(alarm(alarm, flags, mayRead)));
+        addFailures(node, status, mayRead);
         node.set("vitals", Json.known(status.vitals()));
         node.putNull("machines");
         status.machines().ifPresent(machines -> {
             ObjectNode each = node.putObject("machines");
             each.put("appliedIndex", machines.appliedIndex());
             each.put("haltedIndex", machines.haltedIndex());
-            each.put("trouble", shown(machines.trouble(), rights.hasOnWholeGroup(AccessRole.READ)));
+            each.put("trouble", shown(machines.trouble(), mayRead));
             ArrayNode details = each.putArray("details");
             machines.details().stream()
                     .filter(machine -> rights.hasOnMachine(AccessRole.MONITOR, machine.name()))
-                    .forEach(machine -> details.add(machine(status, member.group(), machine, rights)));
+                    .forEach(machine -> details.add(machine(
+                            status, member.group(), machine, rights.hasOnMachine(AccessRole.READ, machine.name()))));
         });
         addRecipes(node, service, rights);
         addAccess(node, rights);
@@ -74,7 +81,7 @@ public final class StatusJson {
         if (member.group().isPresent()) { // `pando join` cannot join a host's group
             return node.put("group", member.group().get());
         }
-        member.options().flatMap(JoinFlags::of).ifPresent(flags -> flags.forEach(node.putArray("joinFlags")::add));
+        member.options().flatMap(JoinFlags::of).ifPresent(join -> join.forEach(node.putArray("joinFlags")::add));
         return node;
     }
 
@@ -86,13 +93,13 @@ public final class StatusJson {
         return rights.hasOnWholeGroup(AccessRole.READ) ? readiness.reason() : readiness.summary() + " " + WITHHELD;
     }
 
-    private static void addFailures(ObjectNode node, Status status, Rights rights) {
+    public static void addFailures(ObjectNode node, Status status, boolean mayRead) {
         ArrayNode failures = node.putArray("failures");
         for (Status.Failure failure : status.failures()) {
             failures.addObject()
                     .put("kind", failure.kind().label())
                     .put("member", failure.member().toString())
-                    .put("message", shown(failure.message(), rights.hasOnWholeGroup(AccessRole.READ)));
+                    .put("message", shown(failure.message(), mayRead));
         }
     }
 
@@ -140,17 +147,15 @@ public final class StatusJson {
         }
     }
 
-    private static ObjectNode machine(Status status, Optional<String> group, MachineStatus machine, Rights rights) {
+    public static ObjectNode machine(Status status, Optional<String> group, MachineStatus machine, boolean mayRead) {
         ObjectNode node = Json.object()
                 .put("name", machine.name())
                 .put("kind", machine.kind())
                 .put("state", machine.state())
                 .put("haltedIndex", machine.haltedIndex())
-                .put("trouble", shown(machine.trouble(), rights.hasOnMachine(AccessRole.READ, machine.name())))
+                .put("trouble", shown(machine.trouble(), mayRead))
                 .put("remedy", machine.remedy())
-                .put(
-                        "skipCommand",
-                        machine.remedy().equals("skip") ? skipCommand(status, group, machine.haltedIndex()) : null);
+                .put("skipCommand", machine.remedy().equals("skip") ? haltCommand(status, group, machine) : null);
         addVersions(node, machine.versions());
         return node;
     }
@@ -165,27 +170,28 @@ public final class StatusJson {
         }
     }
 
-    /** The command goes to the serving member, because the leader may run an older release. */
-    private static ObjectNode alarm(Alarm alarm, Member member, Rights rights) {
+    public static ObjectNode alarm(Alarm alarm, String flags, boolean mayRead) {
         ObjectNode node = Json.object();
         node.put("kind", alarm.kind().name().toLowerCase(Locale.ROOT));
         alarm.members().stream().map(MemberId::toString).forEach(node.putArray("members")::add);
-        node.put("message", shown(alarm.message(), rights.hasOnWholeGroup(AccessRole.READ)));
-        String confirmation = alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "";
-        String group = member.group().map(name -> " --group " + name).orElse("");
-        return node.put(
-                "command",
-                alarm.command() + confirmation + group + " --via "
-                        + member.self().address());
+        node.put("message", shown(alarm.message(), mayRead));
+        return node.put("command", alarmCommand(alarm, flags));
     }
 
-    private static String skipCommand(Status status, Optional<String> group, long index) {
+    /** @param flags the {@code --via} and {@code --group} with which the caller reaches the cluster */
+    public static String alarmCommand(Alarm alarm, String flags) {
+        return alarm.command() + (alarm.kind() == Alarm.Kind.DISPUTED ? " --yes" : "") + " " + flags;
+    }
+
+    /** Returns the command that skips or postpones what has halted a state machine. */
+    public static String haltCommand(Status status, Optional<String> group, MachineStatus machine) {
         String via = status.members().stream()
                 .filter(member -> member.id().equals(status.self()))
                 .map(MemberStatus::address)
                 .findAny()
                 .orElse("HOST:PORT");
-        return "pando skip " + index + group.map(name -> " --group " + name).orElse("") + " --via " + via;
+        return "pando " + machine.remedy() + " " + machine.haltedIndex()
+                + group.map(name -> " --group " + name).orElse("") + " --via " + via;
     }
 
     public static ObjectNode members(Status status) {

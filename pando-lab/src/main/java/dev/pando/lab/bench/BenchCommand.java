@@ -3,7 +3,6 @@ package dev.pando.lab.bench;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Consistency;
 import dev.pando.RaftOptions;
-import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.ConsistencyConverter;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.SizeConverter;
@@ -21,10 +20,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code pando bench}: measures the throughput and latency of a cluster. */
@@ -44,7 +41,7 @@ import picocli.CommandLine.Option;
                     + " (all members' logs), mostOnDiskBytes (peak of any member, sampled every second). Metrics"
                     + " that the JVM does not provide are omitted."
         })
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand extends Benchmark {
     /** The name of the replicated map used for puts and reads. */
     static final String MAP = "bench";
 
@@ -56,14 +53,6 @@ public final class BenchCommand implements Callable<Integer> {
     private static final int CLIENTS = 4;
     /** The client's in-flight limit; further calls block. */
     private static final int MAX_IN_FLIGHT_OF_CLIENT = 1_024;
-
-    private final CliContext environment;
-
-    @Mixin
-    private LoadOptions load = new LoadOptions();
-
-    @Mixin
-    private ClusterOptions tuning = new ClusterOptions();
 
     @Option(
             names = "--operation",
@@ -162,15 +151,15 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     public BenchCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        check();
+        checkOptions();
         ProgressLog progressLog = new ProgressLog(environment);
         boolean isOk = true;
-        try (Workspace workspace = load.workspace();
+        try (Workspace workspace = workspace();
                 LoadedCluster cluster = grow(workspace)) {
             Operation workload = operation(cluster.handles(at));
             if (warmUpSeconds > 0) {
@@ -210,7 +199,7 @@ public final class BenchCommand implements Callable<Integer> {
                     show(level, interval, maxDiskBytes, table);
                 }
             }
-            if (!load.json()) {
+            if (!json) {
                 environment.out().print(table);
             }
             environment.out().flush();
@@ -218,27 +207,27 @@ public final class BenchCommand implements Callable<Integer> {
         return (isOk ? ExitCode.OK : ExitCode.FAILED).code();
     }
 
-    private void check() {
-        load.checkMembers(members);
-        load.check(inFlight == null || rate == null, "--in-flight and --rate are mutually exclusive; specify only one");
+    private void checkOptions() {
+        checkMembers(members);
+        check(inFlight == null || rate == null, "--in-flight and --rate are mutually exclusive; specify only one");
         for (int count : inFlight == null ? List.<Integer>of() : inFlight) {
-            load.checkRange("--in-flight", count, 1, MAX_IN_FLIGHT);
+            checkRange("--in-flight", count, 1, MAX_IN_FLIGHT);
         }
         if (rate != null) {
-            load.checkRange("--rate", rate, 1, MAX_RATE);
+            checkRange("--rate", rate, 1, MAX_RATE);
         }
-        load.checkPayload(payload, tuning.maxEntryBytes());
-        load.check(clients == null || processes, "--clients requires --processes");
-        load.checkRange("--clients", clients(), 1, MAX_CLIENTS);
+        checkPayload(payload);
+        check(clients == null || processes, "--clients requires --processes");
+        checkRange("--clients", clients(), 1, MAX_CLIENTS);
         int maxInFlight =
                 processes ? levels().stream().mapToInt(Load::inFlight).max().orElse(0) : 0;
-        load.check(
+        check(
                 maxInFlight <= clients() * MAX_IN_FLIGHT_OF_CLIENT,
                 "--in-flight " + maxInFlight + " needs more --clients: the limit per client is "
                         + MAX_IN_FLIGHT_OF_CLIENT);
-        load.checkRange("--keys", keys, 1, MAX_KEYS);
-        load.checkRange("--warm-up", warmUpSeconds, 0, LoadOptions.MAX_SECONDS);
-        load.checkRange("--seconds", seconds, 1, LoadOptions.MAX_SECONDS);
+        checkRange("--keys", keys, 1, MAX_KEYS);
+        checkRange("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
+        checkRange("--seconds", seconds, 1, MAX_SECONDS);
     }
 
     private int clients() {
@@ -294,7 +283,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private void show(Load level, Interval interval, long maxDiskBytes, TextTable table) {
-        if (!load.json()) {
+        if (!json) {
             table.row(List.of(
                     level.toString(),
                     TextTable.number(Math.round(interval.perSecond())),

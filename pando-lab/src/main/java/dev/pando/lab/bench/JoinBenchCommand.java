@@ -3,7 +3,6 @@ package dev.pando.lab.bench;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
-import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.output.Json;
@@ -26,11 +25,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -50,7 +47,7 @@ import picocli.CommandLine.Option;
                     + " appendsPerSecond, before and during (the second join; fields as in `pando bench`),"
                     + " p99Ratio."
         })
-public final class JoinBenchCommand implements Callable<Integer> {
+public final class JoinBenchCommand extends Benchmark {
     private static final int ENTRIES = 200_000;
     private static final int EVENT_BYTES = 256 << 10;
     private static final long MIB = 1L << 20;
@@ -58,14 +55,6 @@ public final class JoinBenchCommand implements Callable<Integer> {
     private static final int MAX_RATE = 1_000_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String INCOMING = "incoming.part";
-
-    private final CliContext environment;
-
-    @Mixin
-    private LoadOptions load = new LoadOptions();
-
-    @Mixin
-    private ClusterOptions tuning = new ClusterOptions();
 
     @Option(
             names = "--snapshot",
@@ -113,20 +102,20 @@ public final class JoinBenchCommand implements Callable<Integer> {
     private @Nullable Long snapshotRate;
 
     public JoinBenchCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        load.checkMembers(members);
-        load.checkRange("--snapshot", snapshotMib, 1, MAX_SNAPSHOT_MIB);
-        load.check(heapBytes >= 32 << 20, "--heap must be 32MiB or more, not " + heapBytes);
-        load.checkRange("--rate", rate, 1, MAX_RATE);
-        load.checkRange("--seconds", seconds, 1, LoadOptions.MAX_SECONDS);
-        load.check(
+        checkMembers(members);
+        checkRange("--snapshot", snapshotMib, 1, MAX_SNAPSHOT_MIB);
+        check(heapBytes >= 32 << 20, "--heap must be 32MiB or more, not " + heapBytes);
+        checkRange("--rate", rate, 1, MAX_RATE);
+        checkRange("--seconds", seconds, 1, MAX_SECONDS);
+        check(
                 snapshotRate == null || snapshotRate >= 256 << 10,
                 "--snapshot-rate must be 256KiB or more, not " + snapshotRate);
-        try (Workspace workspace = load.workspace();
+        try (Workspace workspace = workspace();
                 LocalMembers cluster = LocalMembers.grow(members, workspace, number -> options())) {
             MemberPlacement placement =
                     MemberPlacement.onLoopback(ProgramCommand.withFlags("-Xmx" + (heapBytes >> 10) + "k"));
@@ -147,7 +136,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
     }
 
     private ExitCode show(ObjectNode result) {
-        if (load.json()) {
+        if (json) {
             environment.out().println(Json.line(result));
         } else {
             result.properties()

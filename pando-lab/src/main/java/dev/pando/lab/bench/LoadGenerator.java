@@ -80,8 +80,7 @@ final class LoadGenerator implements AutoCloseable {
         this.maxInFlight = maxInFlight;
         this.nsPerOperation = nsPerOperation;
         this.inFlight = new Semaphore(maxInFlight);
-        this.thread = new Thread(this::run, "bench-generator");
-        this.thread.setDaemon(true);
+        this.thread = Thread.ofPlatform().daemon().name("bench-generator").unstarted(this::run);
         this.epoch = new Epoch(clockNs.getAsLong(), null);
         this.nextDueNs = epoch.beganNs;
         this.usageBefore = meter.read();

@@ -29,7 +29,6 @@ final class LocalMembers implements LoadedCluster {
     private final Path folder;
     private final IntFunction<RaftOptions> options;
     private final List<Member> members = new CopyOnWriteArrayList<>();
-    private final OwnUsage own = new OwnUsage();
     private final ShutdownHook hook;
 
     private LocalMembers(Workspace workspace, IntFunction<RaftOptions> options) {
@@ -102,7 +101,7 @@ final class LocalMembers implements LoadedCluster {
 
     @Override
     public Usage usage() {
-        return own.now(members);
+        return OwnUsage.now(members);
     }
 
     /** Waits until all members have applied what the leader has applied. */

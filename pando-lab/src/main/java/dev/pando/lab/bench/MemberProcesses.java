@@ -28,7 +28,6 @@ final class MemberProcesses implements LoadedCluster {
     private final Cluster cluster;
     private final int clientCount;
     private final List<PandoClient> clients = new ArrayList<>();
-    private final OwnUsage own = new OwnUsage();
     private final ShutdownHook hook;
 
     private MemberProcesses(Cluster cluster, int clientCount, Workspace workspace) {
@@ -82,7 +81,7 @@ final class MemberProcesses implements LoadedCluster {
 
     @Override
     public Usage usage() throws InterruptedException {
-        Usage all = own.now(List.of());
+        Usage all = OwnUsage.now(List.of());
         for (MemberProcess member : cluster.members()) {
             all = all.and(member.usage());
         }

@@ -3,7 +3,6 @@ package dev.pando.lab.bench;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Consistency;
 import dev.pando.Member;
-import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
@@ -17,12 +16,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code pando bench snapshots}: measures snapshot write and restore speed, and the effect on latency. */
@@ -38,21 +35,13 @@ import picocli.CommandLine.Option;
                     + " restoreMegabytesPerSecond (of keys and values), snapshotBytes, restoreSeconds (until the"
                     + " restarted member serves a read)."
         })
-public final class SnapshotBenchCommand implements Callable<Integer> {
+public final class SnapshotBenchCommand extends Benchmark {
     private static final int MAX_ENTRIES = 100_000_000;
     private static final int MAX_ROUNDS = 1_000;
     private static final int IN_FLIGHT = 256;
     private static final int SECONDS = 10;
     /** The timeout for taking a snapshot. */
     private static final int TIMEOUT_SECONDS = 600;
-
-    private final CliContext environment;
-
-    @Mixin
-    private LoadOptions load = new LoadOptions();
-
-    @Mixin
-    private ClusterOptions tuning = new ClusterOptions();
 
     @Option(
             names = "--entries",
@@ -95,28 +84,28 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
     private boolean compressible;
 
     public SnapshotBenchCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        load.checkMembers(members);
-        load.checkRange("--entries", entries, 1, MAX_ENTRIES);
-        load.checkPayload(payload, tuning.maxEntryBytes());
-        load.checkRange("--rounds", rounds, 1, MAX_ROUNDS);
-        load.check(rate == null || rate >= 1, "--rate must be 1 or more, not " + rate);
+        checkMembers(members);
+        checkRange("--entries", entries, 1, MAX_ENTRIES);
+        checkPayload(payload);
+        checkRange("--rounds", rounds, 1, MAX_ROUNDS);
+        check(rate == null || rate >= 1, "--rate must be 1 or more, not " + rate);
         List<SnapshotTrigger> triggers = new ArrayList<>();
         for (int i = 0; i < members; i++) {
             triggers.add(new SnapshotTrigger());
         }
-        try (Workspace workspace = load.workspace();
+        try (Workspace workspace = workspace();
                 LocalMembers cluster = LocalMembers.grow(
                         members,
                         workspace,
                         number -> ReplicatedMap.register(tuning.options(), BenchCommand.MAP)
                                 .compaction(triggers.get(number)))) {
             Report report = new Run(cluster, triggers, new ProgressLog(environment)).run();
-            environment.out().print(load.json() ? Json.line(report.json()) + System.lineSeparator() : report.text());
+            environment.out().print(json ? Json.line(report.json()) + System.lineSeparator() : report.text());
             environment.out().flush();
             return (report.failed() == 0 ? ExitCode.OK : ExitCode.FAILED).code();
         }

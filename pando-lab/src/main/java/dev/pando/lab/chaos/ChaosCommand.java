@@ -5,11 +5,12 @@ import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.ConsistencyConverter;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.ShutdownHook;
+import dev.pando.internal.Failures;
 import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.HostCluster;
 import dev.pando.lab.process.Processes;
@@ -33,13 +34,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(
@@ -63,7 +61,7 @@ import picocli.CommandLine.TypeConversionException;
                     + " availability (fraction of those with an acknowledged write), longestGapMs (between"
                     + " acknowledged writes), seconds, seed, members, network, and shards if given."
         })
-public final class ChaosCommand implements Callable<Integer> {
+public final class ChaosCommand extends CheckedOptions implements Callable<Integer> {
     private static final int MIN_MEMBERS = 3;
     private static final int MAX_MEMBERS = 5;
     private static final int MAX_CLIENTS = 100;
@@ -81,10 +79,6 @@ public final class ChaosCommand implements Callable<Integer> {
     private static final List<String> SEGMENTS = List.of("--segment", "16KiB");
 
     private final CliContext environment;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Option(
             names = "--minutes",
@@ -270,23 +264,21 @@ public final class ChaosCommand implements Callable<Integer> {
         check(
                 minutes.compareTo(MIN_MINUTES) >= 0 && minutes.compareTo(MAX_MINUTES) <= 0,
                 "--minutes must be " + MIN_MINUTES + " to " + MAX_MINUTES + ", not " + minutes);
-        check(members >= MIN_MEMBERS && members <= MAX_MEMBERS, "--members must be 3 to 5, not " + members);
+        checkRange("--members", members, MIN_MEMBERS, MAX_MEMBERS);
         int maxWitnesses = (members - 1) / 2;
         check(
                 witnesses >= 0 && witnesses <= maxWitnesses,
                 "--witnesses must be 0 to " + maxWitnesses + " with " + members + " members, not " + witnesses);
         check(witnesses == 0 || shards == null, "hosts cannot be witnesses; remove --witnesses or --shards");
-        check(clients >= 1 && clients <= MAX_CLIENTS, "--clients must be 1 to " + MAX_CLIENTS + ", not " + clients);
+        checkRange("--clients", clients, 1, MAX_CLIENTS);
         int groups = shards == null ? 0 : shards;
-        check(
-                shards == null || (groups >= 1 && groups <= HostCluster.MAX_SHARDS),
-                "--shards must be 1 to " + HostCluster.MAX_SHARDS + ", not " + groups);
+        if (shards != null) {
+            checkRange("--shards", shards, 1, HostCluster.MAX_SHARDS);
+        }
         int keys = keyCount == null ? Math.max(DEFAULT_KEYS, 2 * groups) : keyCount;
-        check(keys >= 1 && keys <= MAX_KEYS, "--keys must be 1 to " + MAX_KEYS + ", not " + keys);
-        check(
-                operationsPerSecond >= MIN_OPERATIONS_PER_SECOND && operationsPerSecond <= MAX_OPERATIONS_PER_SECOND,
-                "--operations-per-second must be " + MIN_OPERATIONS_PER_SECOND + " to " + MAX_OPERATIONS_PER_SECOND
-                        + ", not " + operationsPerSecond);
+        checkRange("--keys", keys, 1, MAX_KEYS);
+        checkRange(
+                "--operations-per-second", operationsPerSecond, MIN_OPERATIONS_PER_SECOND, MAX_OPERATIONS_PER_SECOND);
         for (String ofMap : List.of("--keys", "--reads", "--shards")) {
             check(
                     workload() == Workload.Kind.MAP
@@ -414,26 +406,16 @@ public final class ChaosCommand implements Callable<Integer> {
         return cluster;
     }
 
-    private void check(boolean holds, String otherwise) {
-        if (!holds) {
-            throw usageError(otherwise);
-        }
-    }
-
-    private CommandLine.ParameterException usageError(String message) {
-        return new CommandLine.ParameterException(spec.commandLine(), message);
-    }
-
     /** Parses a value of {@code --faults}. */
     static final class FaultKindConverter implements ITypeConverter<FaultKind> {
         @Override
         public FaultKind convert(String text) {
-            try {
-                return FaultKind.of(text);
-            } catch (IllegalArgumentException e) {
-                String all = Stream.of(FaultKind.values()).map(FaultKind::label).collect(Collectors.joining(", "));
-                throw new TypeConversionException(e.getMessage() + "; expected one of: " + all);
-            }
+            String all = Stream.of(FaultKind.values()).map(FaultKind::label).collect(Collectors.joining(", "));
+            return Stream.of(FaultKind.values())
+                    .filter(kind -> kind.label().equals(text))
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new TypeConversionException("unknown fault '" + text + "'; expected one of: " + all));
         }
     }
 }

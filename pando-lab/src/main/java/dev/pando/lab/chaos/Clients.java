@@ -24,8 +24,10 @@ final class Clients implements AutoCloseable {
         this.intervalNs = intervalNs;
         for (Runnable client : clients) {
             long delayNs = intervalNs * threads.size() / clients.size();
-            Thread thread = new Thread(() -> run(client, delayNs), "chaos-client-" + threads.size());
-            thread.setDaemon(true);
+            Thread thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("chaos-client-" + threads.size())
+                    .unstarted(() -> run(client, delayNs));
             threads.add(thread);
         }
     }

@@ -41,13 +41,4 @@ enum FaultKind {
     String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
-
-    static FaultKind of(String label) {
-        for (FaultKind kind : values()) {
-            if (kind.label().equals(label)) {
-                return kind;
-            }
-        }
-        throw new IllegalArgumentException("unknown fault '" + label + "'");
-    }
 }

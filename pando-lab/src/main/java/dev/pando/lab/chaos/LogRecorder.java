@@ -27,9 +27,7 @@ final class LogRecorder {
     /** Starts recording. */
     static LogRecorder to(Listener listener, String reader) {
         LogRecorder recorder = new LogRecorder(reader);
-        Thread thread = new Thread(() -> recorder.run(listener), "chaos-listener");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("chaos-listener").start(() -> recorder.run(listener));
         return recorder;
     }
 

@@ -89,14 +89,10 @@ final class NamespaceSandbox {
 
     /** Called inside the sandbox: makes this process exit when its standard input closes. */
     static void endWithInput(InputStream in) {
-        Thread watch = new Thread(
-                () -> {
-                    forward(in, new PrintStream(PrintStream.nullOutputStream()));
-                    System.exit(1);
-                },
-                "chaos-stdin");
-        watch.setDaemon(true);
-        watch.start();
+        Thread.ofPlatform().daemon().name("chaos-stdin").start(() -> {
+            forward(in, new PrintStream(PrintStream.nullOutputStream()));
+            System.exit(1);
+        });
     }
 
     private static List<String> sandboxed(List<String> command) {

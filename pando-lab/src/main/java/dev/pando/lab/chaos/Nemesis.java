@@ -8,9 +8,7 @@ import dev.pando.lab.process.Processes;
 import dev.pando.lab.process.ProgressLog;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -19,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
 
@@ -102,7 +101,7 @@ final class Nemesis {
     }
 
     private void injectAndHeal() throws IOException, InterruptedException {
-        Map<FaultKind, Injection> injections = new LinkedHashMap<>();
+        SequencedMap<FaultKind, Injection> injections = new LinkedHashMap<>();
         FaultKind first = inject(List.copyOf(faults.keySet()), injections);
         List<FaultKind> more = faults.keySet().stream()
                 .filter(kind -> SUSTAINED.contains(kind) && kind != first)
@@ -118,9 +117,7 @@ final class Nemesis {
                 counts.merge(injection.getKey(), injection.getValue().effect().times(), Integer::sum);
             }
         }
-        List<Injection> latestFirst = new ArrayList<>(injections.values());
-        Collections.reverse(latestFirst);
-        for (Injection injection : latestFirst) {
+        for (Injection injection : injections.sequencedValues().reversed()) {
             injection.healer().heal();
         }
         updateAvailability(List.of());

@@ -4,6 +4,7 @@ import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
@@ -21,12 +22,9 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "demo",
@@ -54,16 +52,12 @@ import picocli.CommandLine.Spec;
                     + " failoverMs (from the SIGKILL until every shard has acknowledged a write), putsPerSecond,"
                     + " seconds, ok."
         })
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends CheckedOptions implements Callable<Integer> {
     private static final int MAX_ROUNDS = 10_000;
     private static final int DEFAULT_SHARDS = 12;
 
     private final CliContext environment;
     private final ProgramCommand program;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Option(
             names = "--scenario",
@@ -171,27 +165,13 @@ public final class DemoCommand implements Callable<Integer> {
                     scenario.label(),
                     members()));
         }
-        if (lines < 0) {
-            throw usageError("--lines must be 0 or more, not " + lines);
-        }
-        if (scenario == Scenario.DEFAULT && rounds != null) {
-            throw usageError("--rounds requires a --scenario other than default");
-        }
-        if (scenario == Scenario.SHARDS && rounds != null) {
-            throw usageError("--rounds does not apply to --scenario shards; remove it");
-        }
-        if (scenario != Scenario.SHARDS && shards != null) {
-            throw usageError("--shards requires --scenario shards");
-        }
-        if (shards() < 1 || shards() > HostCluster.MAX_SHARDS) {
-            throw usageError("--shards must be 1 to " + HostCluster.MAX_SHARDS + ", not " + shards());
-        }
-        if (rounds() < 1 || rounds() > MAX_ROUNDS) {
-            throw usageError("--rounds must be 1 to " + MAX_ROUNDS + ", not " + rounds());
-        }
-        if (scenario != Scenario.DEFAULT && !killFor.isZero()) {
-            throw usageError("--kill-for works only with --scenario default");
-        }
+        check(lines >= 0, "--lines must be 0 or more, not " + lines);
+        check(scenario != Scenario.DEFAULT || rounds == null, "--rounds requires a --scenario other than default");
+        check(scenario != Scenario.SHARDS || rounds == null, "--rounds does not apply to --scenario shards; remove it");
+        check(scenario == Scenario.SHARDS || shards == null, "--shards requires --scenario shards");
+        checkRange("--shards", shards(), 1, HostCluster.MAX_SHARDS);
+        checkRange("--rounds", rounds(), 1, MAX_ROUNDS);
+        check(scenario == Scenario.DEFAULT || killFor.isZero(), "--kill-for works only with --scenario default");
     }
 
     private int members() {
@@ -268,9 +248,5 @@ public final class DemoCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.FAILED, e.getMessage() + "; raise the limit with --max-entry, up to 64MiB", e);
         }
-    }
-
-    private CommandLine.ParameterException usageError(String message) {
-        return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.lab.demo;
 import dev.pando.NoLeaderException;
 import dev.pando.PandoClient;
 import dev.pando.Status.MemberStatus;
+import dev.pando.internal.format.Roles;
 import dev.pando.lab.process.Await;
 import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.MemberProcess;
@@ -100,7 +101,7 @@ final class DisturbedJoin {
             throw joiner.failure("exited while joining");
         }
         return find(joiner, client)
-                .filter(member -> kill.step() == PlannedKill.Step.ADDED || ScenarioDriver.isVoter(member))
+                .filter(member -> kill.step() == PlannedKill.Step.ADDED || Roles.isVoter(member.role()))
                 .isPresent();
     }
 
@@ -124,7 +125,9 @@ final class DisturbedJoin {
                 () -> joiner + ", which was killed while joining, is removed or becomes a voter",
                 driver.limit(),
                 () -> removal.isDone()
-                        || find(joiner, client).filter(ScenarioDriver::isVoter).isPresent());
+                        || find(joiner, client)
+                                .filter(member -> Roles.isVoter(member.role()))
+                                .isPresent());
         if (!removal.isDone()) {
             // With two voters, neither can commit alone.
             cluster.continueJoin(joiner);

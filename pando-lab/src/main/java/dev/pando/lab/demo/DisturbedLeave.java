@@ -59,11 +59,8 @@ final class DisturbedLeave {
     }
 
     private static CompletableFuture<Void> leave(PandoClient client) {
-        return CompletableFuture.runAsync(client::leave, task -> {
-            Thread thread = new Thread(task, "leave");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return CompletableFuture.runAsync(
+                client::leave, Thread.ofPlatform().daemon().name("leave")::start);
     }
 
     private void disturb(CompletableFuture<Void> leaving, PandoClient client, PandoClient observer)

@@ -5,6 +5,7 @@ import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.internal.format.Roles;
 import dev.pando.lab.process.Await;
 import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.MemberProcess;
@@ -162,10 +163,6 @@ final class ScenarioDriver {
         }
     }
 
-    static boolean isVoter(MemberStatus member) {
-        return member.role().equals("leader") || member.role().equals("voter");
-    }
-
     /** The membership that the leader last reported. */
     private static final class ReportedMembers {
         private List<MemberStatus> members = List.of();
@@ -180,7 +177,8 @@ final class ScenarioDriver {
                             .map(member -> member.id().toString())
                             .collect(Collectors.toSet())
                             .equals(ids)
-                    && members.stream().allMatch(member -> isVoter(member) && member.matchIndex() >= index);
+                    && members.stream()
+                            .allMatch(member -> Roles.isVoter(member.role()) && member.matchIndex() >= index);
         }
 
         @Override

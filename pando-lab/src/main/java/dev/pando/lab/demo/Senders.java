@@ -43,8 +43,7 @@ final class Senders implements AutoCloseable {
             Sender sender =
                     new Sender(lines, destinations.apply(clients.get(i)), throttle, acknowledgements, System::nanoTime);
             senders.add(sender);
-            Thread thread = new Thread(sender, "sender-" + i);
-            thread.setDaemon(true);
+            Thread thread = Thread.ofPlatform().daemon().name("sender-" + i).unstarted(sender);
             threads.add(thread);
         }
     }

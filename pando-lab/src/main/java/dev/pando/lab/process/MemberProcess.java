@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.Usage;
+import dev.pando.storage.snapshot.LocalFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -110,9 +111,10 @@ public final class MemberProcess {
         // The reader must create no file, because it may still be running when the directory is deleted.
         OutputStream log =
                 Files.newOutputStream(home.resolve("stdout.log"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        Thread reader = new Thread(() -> readOutput(launched, log, announcement), "member-" + number + "-stdout");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform()
+                .daemon()
+                .name("member-" + number + "-stdout")
+                .start(() -> readOutput(launched, log, announcement));
     }
 
     /**
@@ -271,7 +273,7 @@ public final class MemberProcess {
 
     /** Deletes the data directory to simulate a lost disk. The process must have exited. */
     public void deleteData() throws IOException {
-        Deletion.of(data());
+        LocalFiles.delete(data());
     }
 
     /** Returns an exception that names this member, the problem and its last line of error output. */

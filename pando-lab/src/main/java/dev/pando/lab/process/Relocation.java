@@ -41,9 +41,7 @@ public final class Relocation {
                         client.groups().withProgress(latest -> progress = latest), RebalanceOptions.defaults());
             }
         });
-        Thread thread = new Thread(task, "relocation");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("relocation").start(task);
     }
 
     /** Whether the operation has steps left, according to its latest progress. */

@@ -1,5 +1,6 @@
 package dev.pando.lab.process;
 
+import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ public final class Workspace implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (!kept) {
-            Deletion.of(folder);
+            LocalFiles.delete(folder);
         }
     }
 }

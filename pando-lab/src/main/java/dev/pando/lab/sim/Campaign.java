@@ -1,5 +1,6 @@
 package dev.pando.lab.sim;
 
+import dev.pando.cli.VersionCommand;
 import dev.pando.cli.output.Progress;
 import dev.pando.cli.support.CliContext;
 import dev.pando.testkit.SimulationOptions;
@@ -83,7 +84,7 @@ final class Campaign {
         Shrunk shown = settings.shrink() ? shrink(result) : new Shrunk(options, result, 0);
         Violation last = shown.result().violation();
         Progress.clear(environment);
-        findings.accept(new Finding(BuildInfo.ofThisProgram(), last == null ? violation : last, result, shown));
+        findings.accept(new Finding(VersionCommand.commit(), last == null ? violation : last, result, shown));
     }
 
     private Shrunk shrink(SimulationResult failing) {

@@ -7,6 +7,7 @@ import dev.pando.campaigns.explore.NamedBounds;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.Progress;
 import dev.pando.cli.output.TextTable;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
@@ -17,11 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code pando explore}: model-checks the Raft core. */
 @Command(
@@ -34,7 +32,7 @@ import picocli.CommandLine.Spec;
             "With --json, prints one object per bound: name, states, depth, exhaustive, seconds and, on a violation,"
                     + " violation and trace."
         })
-public final class ExploreCommand implements Callable<Integer> {
+public final class ExploreCommand extends CheckedOptions implements Callable<Integer> {
     private final CliContext environment;
 
     @Parameters(
@@ -48,10 +46,6 @@ public final class ExploreCommand implements Callable<Integer> {
 
     @Option(names = "--list", description = "List the bounds and mark those that take minutes.")
     private boolean list;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Option(names = "--json", description = "Print JSON objects.")
     private boolean json;
@@ -111,12 +105,10 @@ public final class ExploreCommand implements Callable<Integer> {
         return Arrays.stream(NamedBounds.values())
                 .filter(named -> name(named).equals(name))
                 .findFirst()
-                .orElseThrow(() -> new ParameterException(
-                        spec.commandLine(),
-                        "unknown bound '" + name + "'; expected one of: "
-                                + Arrays.stream(NamedBounds.values())
-                                        .map(ExploreCommand::name)
-                                        .toList()));
+                .orElseThrow(() -> usageError("unknown bound '" + name + "'; expected one of: "
+                        + Arrays.stream(NamedBounds.values())
+                                .map(ExploreCommand::name)
+                                .toList()));
     }
 
     private static String name(NamedBounds named) {

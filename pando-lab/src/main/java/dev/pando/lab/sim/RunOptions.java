@@ -1,6 +1,7 @@
 package dev.pando.lab.sim;
 
 import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
 import dev.pando.testkit.PlanLimits;
@@ -19,25 +20,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
  * Command-line options that bound each simulation. {@link Replay} writes these options when it builds the command that
  * reproduces a run, so the two must agree.
  */
-final class RunOptions {
+final class RunOptions extends CheckedOptions {
     private static final String ALL = "all";
     private static final String MEMBERSHIP = "membership";
     private static final String MISTAKES = "mistakes";
     private static final int MAX_GROUPS = 100;
     private static final BigDecimal MAX_SECONDS = BigDecimal.valueOf(86_400);
-
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec command;
 
     @Option(
             names = "--members",
@@ -265,15 +260,5 @@ final class RunOptions {
             }
         }
         return numbers;
-    }
-
-    private void check(boolean right, String otherwise) {
-        if (!right) {
-            throw usageError(otherwise);
-        }
-    }
-
-    private CommandLine.ParameterException usageError(String message) {
-        return new CommandLine.ParameterException(command.commandLine(), message);
     }
 }

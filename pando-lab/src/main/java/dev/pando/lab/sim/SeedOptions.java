@@ -1,22 +1,16 @@
 package dev.pando.lab.sim;
 
 import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.support.CheckedOptions;
 import java.math.BigDecimal;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Command-line options that select the random seeds to simulate. */
-final class SeedOptions {
+final class SeedOptions extends CheckedOptions {
     private static final long DEFAULT_SEEDS = 100;
     private static final BigDecimal MAX_MINUTES = BigDecimal.valueOf(60L * 24 * 365);
-
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec command;
 
     @Option(
             names = "--seeds",
@@ -56,9 +50,5 @@ final class SeedOptions {
             return new SeedRange(first, seeds, null);
         }
         return new SeedRange(first, seed == null ? DEFAULT_SEEDS : 1, null);
-    }
-
-    private CommandLine.ParameterException usageError(String message) {
-        return new CommandLine.ParameterException(command.commandLine(), message);
     }
 }

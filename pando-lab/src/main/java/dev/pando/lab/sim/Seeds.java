@@ -32,9 +32,7 @@ final class Seeds implements AutoCloseable {
         this.mayStart = mayStart;
         this.run = run;
         for (int i = 0; i < Math.min(threads, range.count()); i++) {
-            Thread thread = new Thread(this::work, "seeds-" + i);
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().daemon().name("seeds-" + i).start(this::work);
         }
     }
 

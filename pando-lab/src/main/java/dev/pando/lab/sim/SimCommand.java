@@ -1,6 +1,8 @@
 package dev.pando.lab.sim;
 
+import dev.pando.cli.VersionCommand;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CheckedOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.CommonFlags;
@@ -17,12 +19,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "sim",
@@ -43,16 +42,12 @@ import picocli.CommandLine.Spec;
                     + " fingerprint (equal for equal seeds), commit, ok. With --operator, also seedsWithRecovery and"
                     + " seedsWithReturn (a lost host came back after the recovery)."
         })
-public final class SimCommand implements Callable<Integer> {
+public final class SimCommand extends CheckedOptions implements Callable<Integer> {
     private static final int MAX_THREADS = 1024;
 
     private final CliContext environment;
     private final Simulator simulator;
     private final List<Finding> findings = new ArrayList<>();
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Mixin
     private SeedOptions seeds = new SeedOptions();
@@ -96,7 +91,7 @@ public final class SimCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         SeedRange range = seeds.range();
         SimulationOptions options = run.options();
-        check(threads >= 1 && threads <= MAX_THREADS, "--threads must be 1 to " + MAX_THREADS + ", not " + threads);
+        checkRange("--threads", threads, 1, MAX_THREADS);
         check(
                 range.isOne() || !run.isOfOneSeed(),
                 "--only-faults requires a single seed: use --seed without --seeds or --minutes");
@@ -114,7 +109,7 @@ public final class SimCommand implements Callable<Integer> {
         CoverageGoals goals = new CoverageGoals(simulator.situations(options));
         Optional<String> failureMessage = failureMessage(totals, goals);
         Report report = new Report(
-                BuildInfo.ofThisProgram(),
+                VersionCommand.commit(),
                 totals,
                 goals.neverReached(totals.reached()),
                 campaign.took(),
@@ -179,11 +174,5 @@ public final class SimCommand implements Callable<Integer> {
                     first.replay()));
         }
         return goals.failureMessage(totals);
-    }
-
-    private void check(boolean right, String otherwise) {
-        if (!right) {
-            throw new CommandLine.ParameterException(spec.commandLine(), otherwise);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.lab.sim;
 
+import dev.pando.cli.VersionCommand;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
 import dev.pando.testkit.Violation;
@@ -38,7 +39,7 @@ record TraceFile(Path file) {
         String sentence = violation == null ? null : violation.what() + ": " + violation.detail();
         String command = Finding.replay(Replay.arguments(options, seed));
         TraceHeader header =
-                new TraceHeader("pando sim, seed " + seed, seed, BuildInfo.ofThisProgram(), command, sentence);
+                new TraceHeader("pando sim, seed " + seed, seed, VersionCommand.commit(), command, sentence);
         TraceHtml.write(header, recorder.recording(), file);
         return result;
     }

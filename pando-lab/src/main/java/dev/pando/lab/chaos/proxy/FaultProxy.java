@@ -63,8 +63,7 @@ public final class FaultProxy implements AutoCloseable {
         server.configureBlocking(false);
         server.register(selector, SelectionKey.OP_ACCEPT);
         port = server.socket().getLocalPort();
-        thread = new Thread(this::run, "relay-" + port);
-        thread.setDaemon(true);
+        thread = Thread.ofPlatform().daemon().name("relay-" + port).unstarted(this::run);
         thread.start();
     }
 

@@ -1,23 +1,26 @@
 package dev.pando.lab.bench;
 
+import dev.pando.cli.options.ClusterOptions;
+import dev.pando.cli.support.CheckedOptions;
+import dev.pando.cli.support.CliContext;
 import dev.pando.lab.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/** Options and argument checks shared by all benchmarks. */
-final class LoadOptions {
+/** The base of all benchmarks, with their shared options and argument checks. */
+abstract class Benchmark extends CheckedOptions implements Callable<Integer> {
     static final int MAX_SECONDS = 86_400;
     private static final int MAX_MEMBERS = 9;
 
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec command;
+    final CliContext environment;
+
+    @Mixin
+    ClusterOptions tuning = new ClusterOptions();
 
     @Option(
             names = "--dir",
@@ -28,10 +31,10 @@ final class LoadOptions {
     private @Nullable Path dir;
 
     @Option(names = "--json", description = "Print one JSON object per run, one per line.")
-    private boolean json;
+    boolean json;
 
-    boolean json() {
-        return json;
+    Benchmark(CliContext environment) {
+        this.environment = environment;
     }
 
     Workspace workspace() throws IOException {
@@ -46,17 +49,9 @@ final class LoadOptions {
         checkRange("--members", members, 1, MAX_MEMBERS);
     }
 
-    void checkPayload(int bytes, int maxEntryBytes) {
-        check(bytes >= 0 && bytes <= maxEntryBytes / 2, "--payload must be 0 to half of --max-entry, not " + bytes);
-    }
-
-    void checkRange(String option, int value, int min, int max) {
-        check(value >= min && value <= max, option + " must be " + min + " to " + max + ", not " + value);
-    }
-
-    void check(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new ParameterException(command.commandLine(), otherwise);
-        }
+    void checkPayload(int bytes) {
+        check(
+                bytes >= 0 && bytes <= tuning.maxEntryBytes() / 2,
+                "--payload must be 0 to half of --max-entry, not " + bytes);
     }
 }
