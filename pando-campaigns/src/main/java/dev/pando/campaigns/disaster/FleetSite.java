@@ -91,12 +91,7 @@ final class FleetSite implements FaultTargets {
     }
 
     private SimulatedMachine addClientMachine() {
-        SimulatedMachine machine = world.machine(new SimulatedMachine.Owner() {
-            @Override
-            public void broke(SimulatedMachine broken, Throwable failure) {
-                violated(new Violation("Client", "a client on " + broken + " failed: " + failure, failure));
-            }
-        });
+        SimulatedMachine machine = world.clientMachine(this::violated);
         clientMachines.add(machine);
         listener.machineAdded(machine);
         return machine;
@@ -210,10 +205,4 @@ final class FleetSite implements FaultTargets {
     public void start(SimulatedMachine machine) {
         hosts(host -> host.machine == machine && host.isSupervised()).forEach(OperatedHost::start);
     }
-
-    @Override
-    public void noteFailing(SimulatedMachine machine) {}
-
-    @Override
-    public void noteFull(SimulatedMachine machine, boolean isFull) {}
 }

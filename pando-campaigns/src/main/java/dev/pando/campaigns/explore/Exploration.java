@@ -17,8 +17,6 @@ public final class Exploration {
     private final Visited visited = new Visited();
     private final Frontier frontier = new Frontier();
     private final World after;
-    private long worlds;
-    private long steps;
     private int depth;
 
     /** The number of the state being expanded. */
@@ -56,14 +54,12 @@ public final class Exploration {
     }
 
     private ExplorationResult result(boolean isExhaustive, @Nullable Violation violation, List<String> trace) {
-        return new ExplorationResult(
-                bounds, visited.count(), worlds, steps, model.locals.count(), depth, isExhaustive, violation, trace);
+        return new ExplorationResult(visited.count(), depth, isExhaustive, violation, trace);
     }
 
     private void start(World world) {
         model.start(world);
         visited.add(model.fingerprints.of(world), Visited.NONE);
-        worlds += model.fingerprints.worlds();
         frontier.add(world);
     }
 
@@ -83,10 +79,8 @@ public final class Exploration {
     }
 
     private void visit(World world, int actor, LocalStep step, int position, int used) {
-        steps++;
         boolean hasEffect = model.take(world, actor, step, position, used, after);
         if (hasEffect && visited.add(model.fingerprints.of(after), current)) {
-            worlds += model.fingerprints.worlds();
             frontier.add(after);
             if (visited.count() % STATES_PER_PROGRESS == 0) {
                 listener.progress(depth + 1, visited.count(), frontier.size());

@@ -5,13 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an exploration. The same bounds always give the same result.
+ * The result of an exploration. The same {@link Bounds} always give the same result.
  *
- * @param bounds the bounds that were explored
  * @param states the number of states found, counting states that differ only in member names as one
- * @param worlds the number of states found, counting such symmetric states separately
- * @param steps the number of transitions taken; most lead to a known state
- * @param memberStates the number of distinct states of individual members
  * @param depth the number of steps from the initial state to the furthest state, or to the violation if there is one
  * @param isExhaustive whether every state within the bounds was explored
  * @param violation the violated property, or null if there is none
@@ -19,11 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     The first element also sets up the cluster. Empty if there is no violation
  */
 public record ExplorationResult(
-        Bounds bounds,
         long states,
-        long worlds,
-        long steps,
-        long memberStates,
         int depth,
         boolean isExhaustive,
         @Nullable Violation violation,

@@ -11,20 +11,20 @@ final class Fingerprints {
 
     private final boolean isOrdered;
 
-    /** The sums for the most recent world, by permutation. */
-    private final long[] all;
+    private final int permutationCount;
 
     Fingerprints(Bounds bounds, Permutations permutations, LocalSteps locals, Messages messages, Histories histories) {
         this.locals = locals;
         this.messages = messages;
         this.histories = histories;
         isOrdered = bounds.network() == Network.ORDERED;
-        all = new long[permutations.count()];
+        permutationCount = permutations.count();
     }
 
     long of(World world) {
         long used = Hashes.of(Hashes.USED, world.used);
-        for (int p = 0; p < all.length; p++) {
+        long least = Long.MAX_VALUE;
+        for (int p = 0; p < permutationCount; p++) {
             long sum = used + histories.hash(world.history, p);
             for (int member : world.members) {
                 sum += locals.hash(member, p);
@@ -33,11 +33,7 @@ final class Fingerprints {
                 long hash = messages.hash(world.messages[i], p);
                 sum += isOrdered ? Hashes.mix(hash + positionInLink(world, i)) : hash;
             }
-            all[p] = sum;
-        }
-        long least = all[0];
-        for (int p = 1; p < all.length; p++) {
-            least = Math.min(least, all[p]);
+            least = Math.min(least, sum);
         }
         return least;
     }
@@ -49,18 +45,5 @@ final class Fingerprints {
             before += messages.link(world.messages[i]) == link ? 1 : 0;
         }
         return before;
-    }
-
-    /** Returns how many distinct worlds share the most recent fingerprint through renaming members. */
-    int worlds() {
-        int worlds = 0;
-        for (int p = 0; p < all.length; p++) {
-            boolean isNew = true;
-            for (int q = 0; q < p; q++) {
-                isNew &= all[q] != all[p];
-            }
-            worlds += isNew ? 1 : 0;
-        }
-        return worlds;
     }
 }

@@ -90,12 +90,7 @@ public final class SimulatedHosts {
 
     /** Adds a machine on which any failed task is a violation. */
     public SimulatedMachine newClientMachine() {
-        return world.machine(new SimulatedMachine.Owner() {
-            @Override
-            public void broke(SimulatedMachine broken, Throwable failure) {
-                violated(new Violation("Client", "a client on " + broken + " failed: " + failure, failure));
-            }
-        });
+        return world.clientMachine(this::violated);
     }
 
     public List<SimulatedHost> all() {

@@ -108,12 +108,9 @@ public final class Site implements FaultTargets, FaultListener {
 
     /** Adds a machine for clients. */
     public SimulatedMachine newClientMachine() {
-        return newMachine(new SimulatedMachine.Owner() {
-            @Override
-            public void broke(SimulatedMachine machine, Throwable thrown) {
-                violated(new Violation("Simulation", "a client's task threw " + thrown, thrown));
-            }
-        });
+        SimulatedMachine machine = world.clientMachine(onViolation);
+        onMachine.accept(machine);
+        return machine;
     }
 
     SimulatedMachine newMachine(SimulatedMachine.Owner owner) {
@@ -321,15 +318,5 @@ public final class Site implements FaultTargets, FaultListener {
     @Override
     public void start(SimulatedMachine machine) {
         nodes(node -> node.machine == machine).forEach(Node::start);
-    }
-
-    @Override
-    public void noteFailing(SimulatedMachine machine) {
-        // These runs have no I/O errors.
-    }
-
-    @Override
-    public void noteFull(SimulatedMachine machine, boolean isFull) {
-        // These runs have no full disks.
     }
 }

@@ -318,7 +318,7 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         return world.nowNanos() - ledNanos > TIMEOUT_NANOS
                 && running().stream()
                         .anyMatch(machine -> Versions.leavesOlderBehind(
-                                memberOn(machine).status().protocolLevel()));
+                                machine.runningMember().status().protocolLevel()));
     }
 
     private void upgrade(SimulatedMachine machine) {
@@ -337,7 +337,8 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     public boolean isLevelRaised() {
         Configuration committed = committedConfiguration();
         List<SimulatedMachine> members = running().stream()
-                .filter(machine -> committed.contains(memberOn(machine).self().id()))
+                .filter(machine ->
+                        committed.contains(machine.runningMember().self().id()))
                 .toList();
         int common = members.stream()
                 .mapToInt(machine -> Math.min(machine.highestLevel(), machine.baseLevel()))
@@ -355,11 +356,12 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     public void restartStrandedMembers() {
         Configuration committed = committedConfiguration();
         Set<String> inhabited = running().stream()
-                .filter(machine -> committed.contains(memberOn(machine).self().id()))
+                .filter(machine ->
+                        committed.contains(machine.runningMember().self().id()))
                 .map(SimulatedMachine::address)
                 .collect(toSet());
         for (SimulatedMachine machine : running()) {
-            Peer self = memberOn(machine).self();
+            Peer self = machine.runningMember().self();
             if (!committed.contains(self.id()) && addressesKnownTo(machine).noneMatch(inhabited::contains)) {
                 restartWithAddresses(machine);
             }
@@ -375,14 +377,10 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     }
 
     private Stream<String> addressesKnownTo(SimulatedMachine machine) {
-        Roster roster = memberOn(machine).roster();
+        Roster roster = machine.runningMember().roster();
         Stream<Peer> peers =
                 Stream.of(roster.voters(), roster.learners(), roster.replicas()).flatMap(List::stream);
         return Stream.concat(hints.getOrDefault(machine, List.of()).stream(), peers.map(Peer::address));
-    }
-
-    private static LocalMember memberOn(SimulatedMachine machine) {
-        return Objects.requireNonNull(machine.member());
     }
 
     /** Returns the addresses of the members that can admit the joiner or tell it where the others are. */

@@ -24,8 +24,8 @@ public interface FaultTargets {
     }
 
     /** Records that a write, fsync or read on the machine is about to fail. */
-    void noteFailing(SimulatedMachine machine);
+    default void noteFailing(SimulatedMachine machine) {}
 
     /** Records that the machine's disk is full, or has space again. */
-    void noteFull(SimulatedMachine machine, boolean isFull);
+    default void noteFull(SimulatedMachine machine, boolean isFull) {}
 }

@@ -5,7 +5,6 @@ import dev.pando.RaftException;
 import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
@@ -151,7 +150,7 @@ public final class MistakeFaults implements Observer {
         if (stored.stream().noneMatch(registrations::showsUse)) {
             return false;
         }
-        Variant variant = mismatch(injection, stored.stream().anyMatch(MistakeFaults::hasCatalog));
+        Variant variant = mismatch(injection);
         listener.happened(victim, "is killed, and resumed with state machines " + variant);
         victim.kill();
         registrations.with(victim, variant, () -> {
@@ -165,34 +164,26 @@ public final class MistakeFaults implements Observer {
         return true;
     }
 
-    /** @param areKindsKnown whether there is a catalog; protocol level 1 records no kinds */
-    private Variant mismatch(Injection injection, boolean areKindsKnown) {
+    private Variant mismatch(Injection injection) {
         if (!registrations.hasMachines()) {
             return Variant.OTHER_LOG_USE;
         }
         List<Variant> variants = List.of(Variant.OTHER_LOG_USE, Variant.WITHOUT_USED, Variant.OTHER_KIND);
-        return injection.random().oneOf(areKindsKnown ? variants : variants.subList(0, 2));
+        return injection.random().oneOf(variants);
     }
 
-    private static boolean hasCatalog(LogEntry entry) {
-        return entry.kind() == EntryKind.CONFIG
-                && Configuration.decode(entry.payload()).level() >= FeatureLevel.MACHINE_CATALOG;
-    }
-
-    /** Below protocol level 2, the leader may be a version that does not check joiners. */
     private boolean joinMismatched(Injection injection) {
         List<String> via =
                 cluster.running().stream().map(SimulatedMachine::address).toList();
         if (via.isEmpty()
                 || (joiner != null && joiner.isUp())
-                || history.committed().stream().noneMatch(MistakeFaults::hasCatalog)
                 || history.committed().stream().noneMatch(registrations::showsUse)) {
             return false;
         }
         SimulatedMachine host = joiner == null ? newJoiner() : joiner;
         joiner = host;
         host.disk().wipe();
-        Variant variant = mismatch(injection, true);
+        Variant variant = mismatch(injection);
         listener.happened(host, "tries to join with state machines " + variant);
         registrations.with(host, variant, () -> host.start(MemberBootstrap.Intent.JOIN, via));
         world.time().schedule(JOIN_NANOS + injection.lastsNanos(), host::kill);

@@ -109,9 +109,10 @@ final class InProcessTransport implements Transport {
     }
 
     private void start(InProcessConnection connection, Runnable task) {
-        Thread thread = new Thread(task, "pando-in-process " + connection);
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = Thread.ofPlatform()
+                .daemon()
+                .name("pando-in-process " + connection)
+                .start(task);
         threads.removeIf(earlier -> !earlier.isAlive());
         threads.add(thread);
     }

@@ -1,8 +1,6 @@
 package dev.pando.testkit.invariant;
 
-import dev.pando.core.Ready;
 import dev.pando.core.configuration.Configuration;
-import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.history.MemberHistory;
 
@@ -12,17 +10,9 @@ import dev.pando.testkit.history.MemberHistory;
  */
 final class FullVoterRemains extends Invariant {
     @Override
-    public void onReady(MemberHistory member, Ready ready) {
-        Ready.Persist persist = ready.persist();
-        if (persist == null) {
-            return;
-        }
-        for (LogEntry entry : persist.entries()) {
-            if (entry.kind() == EntryKind.CONFIG) {
-                Configuration configuration = Configuration.decode(entry.payload());
-                boolean hasFullVoter = configuration.voters().stream().anyMatch(voter -> !voter.isWitness());
-                check(hasFullVoter, "%s stores %s, in which only witnesses vote", member, configuration);
-            }
-        }
+    void onConfiguration(MemberHistory member, LogEntry entry) {
+        Configuration configuration = Configuration.decode(entry.payload());
+        boolean hasFullVoter = configuration.voters().stream().anyMatch(voter -> !voter.isWitness());
+        check(hasFullVoter, "%s stores %s, in which only witnesses vote", member, configuration);
     }
 }

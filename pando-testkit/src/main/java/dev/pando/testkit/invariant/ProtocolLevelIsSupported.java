@@ -2,7 +2,6 @@ package dev.pando.testkit.invariant;
 
 import dev.pando.core.Event;
 import dev.pando.core.HardState;
-import dev.pando.core.Ready;
 import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
@@ -47,16 +46,10 @@ final class ProtocolLevelIsSupported extends Invariant {
     }
 
     @Override
-    public void onReady(MemberHistory member, Ready ready) {
-        Ready.Persist persist = ready.persist();
-        if (persist == null) {
-            return;
-        }
-        for (LogEntry entry : persist.entries()) {
-            LogEntry before = entry.kind() == EntryKind.CONFIG ? member.configuration(entry.index() - 1) : null;
-            if (before != null) {
-                checkFollows(member, Configuration.decode(before.payload()), Configuration.decode(entry.payload()));
-            }
+    void onConfiguration(MemberHistory member, LogEntry entry) {
+        LogEntry before = member.configuration(entry.index() - 1);
+        if (before != null) {
+            checkFollows(member, Configuration.decode(before.payload()), Configuration.decode(entry.payload()));
         }
     }
 

@@ -1,8 +1,6 @@
 package dev.pando.testkit.invariant;
 
-import dev.pando.core.Ready;
 import dev.pando.core.configuration.Configuration;
-import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.MemberHistory;
@@ -19,20 +17,9 @@ import dev.pando.testkit.history.MemberHistory;
  * </ul>
  */
 final class QuorumsOverlap extends Invariant {
-    @Override
-    public void onReady(MemberHistory member, Ready ready) {
-        Ready.Persist persist = ready.persist();
-        if (persist == null) {
-            return;
-        }
-        for (LogEntry entry : persist.entries()) {
-            if (entry.kind() == EntryKind.CONFIG) {
-                configured(member, entry);
-            }
-        }
-    }
 
-    private void configured(MemberHistory member, LogEntry entry) {
+    @Override
+    void onConfiguration(MemberHistory member, LogEntry entry) {
         Configuration now = Configuration.decode(entry.payload());
         check(
                 now.servers().stream().map(Server::address).distinct().count()

@@ -1,9 +1,7 @@
 package dev.pando.testkit.invariant;
 
 import dev.pando.core.HardState;
-import dev.pando.core.Ready;
 import dev.pando.core.configuration.Configuration;
-import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -25,19 +23,7 @@ final class WitnessMarkIsFixed extends Invariant {
     }
 
     @Override
-    public void onReady(MemberHistory member, Ready ready) {
-        Ready.Persist persist = ready.persist();
-        if (persist == null) {
-            return;
-        }
-        for (LogEntry entry : persist.entries()) {
-            if (entry.kind() == EntryKind.CONFIG) {
-                checkMarks(member, entry);
-            }
-        }
-    }
-
-    private void checkMarks(MemberHistory member, LogEntry entry) {
+    void onConfiguration(MemberHistory member, LogEntry entry) {
         for (Server server : Configuration.decode(entry.payload()).servers()) {
             boolean isWitness = startedAsWitness.getOrDefault(server.id(), false);
             check(

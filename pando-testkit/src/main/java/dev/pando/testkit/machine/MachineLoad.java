@@ -21,7 +21,6 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A workload that submits an application's commands to its state machine, on members that take snapshots often. */
@@ -112,15 +111,9 @@ final class MachineLoad<C, R> implements Load {
     }
 
     @Override
-    public void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor) {}
-
-    @Override
     public void memberEnded(SimulatedMachine machine) {
         replicas.closeAllOn(machine.toString());
     }
-
-    @Override
-    public void memberStopped(SimulatedMachine machine) {}
 
     @Override
     public void begin(List<String> addresses) {
@@ -144,25 +137,7 @@ final class MachineLoad<C, R> implements Load {
     }
 
     @Override
-    public boolean isAt(SimulatedMachine machine, long index) {
-        LocalMember member = machine.member();
-        return member != null
-                && member.status()
-                        .machines()
-                        .filter(machines -> machines.appliedIndex() == index)
-                        .isPresent();
-    }
-
-    @Override
     public List<CompletableFuture<?>> probes(List<SimulatedMachine> machines) {
         return calls.callEach(machines);
     }
-
-    /** Does nothing, because results are compared as they occur. */
-    @Override
-    public void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {}
-
-    /** Does nothing, because the {@link Audit} also has to run after a violation. */
-    @Override
-    public void verify(List<LogEntry> committed) {}
 }

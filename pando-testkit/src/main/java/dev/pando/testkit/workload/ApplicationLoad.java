@@ -13,9 +13,7 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -60,15 +58,6 @@ public final class ApplicationLoad implements Load {
     }
 
     @Override
-    public void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor) {}
-
-    @Override
-    public void memberEnded(SimulatedMachine machine) {}
-
-    @Override
-    public void memberStopped(SimulatedMachine machine) {}
-
-    @Override
     public void begin(List<String> addresses) {
         cluster.quorumGuard().keepOneOfThese();
         for (int i = 0; i < plan.remoteClients(); i++) {
@@ -79,12 +68,7 @@ public final class ApplicationLoad implements Load {
     }
 
     private void startClient(List<String> addresses) {
-        SimulatedMachine machine = world.machine(new SimulatedMachine.Owner() {
-            @Override
-            public void broke(SimulatedMachine broken, Throwable failure) {
-                onViolation.accept(new Violation("Client", "the client on " + broken + " failed: " + failure, failure));
-            }
-        });
+        SimulatedMachine machine = world.clientMachine(onViolation);
         machine.startClient((loop, transport) ->
                 clients.add(new ThreadlessClient(loop, transport, random.split(), addresses, plan.sessionTtlMs())));
     }
@@ -118,32 +102,19 @@ public final class ApplicationLoad implements Load {
     }
 
     @Override
-    public boolean isAt(SimulatedMachine machine, long index) {
-        return memberOn(machine)
-                .status()
-                .machines()
-                .filter(machines -> machines.appliedIndex() == index)
-                .isPresent();
-    }
-
-    @Override
     public List<CompletableFuture<?>> probes(List<SimulatedMachine> machines) {
         return machines.stream()
-                .<CompletableFuture<?>>map(machine -> application.probe(history, memberOn(machine)))
+                .<CompletableFuture<?>>map(machine -> application.probe(history, machine.runningMember()))
                 .toList();
     }
 
     @Override
     public void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {
-        application.readState(history, memberOn(machine));
+        application.readState(history, machine.runningMember());
     }
 
     @Override
     public void verify(List<LogEntry> committed) {
         application.verify();
-    }
-
-    private static LocalMember memberOn(SimulatedMachine machine) {
-        return Objects.requireNonNull(machine.member());
     }
 }

@@ -186,13 +186,7 @@ public final class Clients implements Load {
         }
         for (int i = 0; i < plan.remoteClients(); i++) {
             SeededRandom random = world.newRandom("remote client " + i);
-            SimulatedMachine machine = world.machine(new SimulatedMachine.Owner() {
-                @Override
-                public void broke(SimulatedMachine broken, Throwable failure) {
-                    onViolation.accept(
-                            new Violation("Client", "the client on " + broken + " failed: " + failure, failure));
-                }
-            });
+            SimulatedMachine machine = world.clientMachine(onViolation);
             machine.startClient((loop, transport) -> {
                 ThreadlessClient client =
                         new ThreadlessClient(loop, transport, random.split(), addresses, plan.sessionTtlMs());
@@ -355,7 +349,7 @@ public final class Clients implements Load {
     }
 
     private CompletableFuture<Appended> write(int key, int bytes, SimulatedMachine machine) {
-        LocalMember member = memberOn(machine);
+        LocalMember member = machine.runningMember();
         Payload payload = new Payload(key, ++lastValue);
         long call = invoke(sessions.getOrDefault(machine, -1), new Operation.Write(Payload.name(key), payload.value()));
         CompletableFuture<Appended> write = store.write(member, payload.encode(bytes));
@@ -364,7 +358,7 @@ public final class Clients implements Load {
     }
 
     private CompletableFuture<?> read(int key, SimulatedMachine machine) {
-        LocalMember member = memberOn(machine);
+        LocalMember member = machine.runningMember();
         long call = invoke(sessions.getOrDefault(machine, -1), new Operation.Read(Payload.name(key)));
         return found(machine, call, store.read(machine, member, key));
     }
@@ -382,14 +376,6 @@ public final class Clients implements Load {
             }
         });
         return read;
-    }
-
-    private static LocalMember memberOn(SimulatedMachine machine) {
-        LocalMember member = machine.member();
-        if (member == null) {
-            throw new IllegalStateException("No member runs on " + machine + ".");
-        }
-        return member;
     }
 
     private long invoke(int client, Operation operation) {

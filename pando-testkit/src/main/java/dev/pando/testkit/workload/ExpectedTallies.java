@@ -7,7 +7,6 @@ import dev.pando.core.configuration.CatalogEntry;
 import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.MemberHistory;
@@ -105,12 +104,6 @@ final class ExpectedTallies implements Observer {
 
     private static Violation badEntry(LogEntry entry, String what) {
         return new Violation("BadCommandsStayOut", "entry " + entry.index() + " is committed, but it is " + what);
-    }
-
-    /** Returns whether a protocol level with a catalog, rejection entries and timer entries is committed. */
-    boolean hasCatalog() {
-        return configuration.level() >= FeatureLevel.MACHINE_CATALOG
-                && !configuration.machines().isEmpty();
     }
 
     boolean isRetired(MachineType<?, ?> type) {

@@ -6,16 +6,13 @@ import dev.pando.NotDoneException;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.FailureCause;
 import dev.pando.internal.format.RejectionMarks;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.SimulatedMachine;
-import java.util.HashSet;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
@@ -34,7 +31,6 @@ public final class HealthyOperations {
     private final LocalDefects defects;
     private final Consumer<Violation> onViolation;
     private final boolean areSessionsShort;
-    private final Set<SimulatedMachine> rejectedAtLevelOne = new HashSet<>();
 
     HealthyOperations(
             Cluster cluster, ClusterHistory history, Plan plan, LocalDefects defects, Consumer<Violation> onViolation) {
@@ -58,7 +54,7 @@ public final class HealthyOperations {
         boolean isCausedByMistake = cause instanceof MachineHaltedException halted
                 ? !isOwnHalt(type, halted.index()) && !isHaltByDiskFault(String.valueOf(halted.getMessage()))
                 : (cause instanceof NotDoneException && message.contains("state machine"))
-                        || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, cause));
+                        || (message.contains("session") && !mayLoseSession(host));
         // A concurrent read fails when a snapshot replaces its state machine.
         boolean isInterruptedRead = String.valueOf(cause.getMessage()).contains(RejectionMarks.REBUILDING);
         // A diverged member cannot tell which cached results are wrong, and a retry may reach no other member.
@@ -81,17 +77,7 @@ public final class HealthyOperations {
                 && Entries.bytesOf(history.committed()) >= MIN_HALT_LIMIT_BYTES;
     }
 
-    /** Records that a client sent a bad command while the log could not hold a rejection entry. */
-    void sentBadCommandAtLevelOne(SimulatedMachine host) {
-        rejectedAtLevelOne.add(host);
-    }
-
-    /** At protocol level 1 a rejection ends the session, and leaves in doubt what a fault had left unanswered. */
-    private boolean isLeftInDoubt(SimulatedMachine host, Throwable failure) {
-        return rejectedAtLevelOne.contains(host) && FailureCause.is(failure, FailureCause.Kind.UNANSWERED_ATTEMPT);
-    }
-
-    /** Protocol level 1 reports a halt to a client without its index. */
+    /** A client's rejected query reports a halt without its index. */
     private boolean isOwnHalt(MachineType<?, ?> type, long index) {
         return index == 0 ? !type.equals(TallyMachine.HEALTHY) : isPoison(type.id(), index);
     }

@@ -33,16 +33,16 @@ public interface Load {
     }
 
     /** Called when a member has started. Starts the application on its machine. */
-    void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor);
+    default void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor) {}
 
     /** Called when a member's process has ended, and the application with it. */
-    void memberEnded(SimulatedMachine machine);
+    default void memberEnded(SimulatedMachine machine) {}
 
     /**
      * Called when a member and its application have stopped while the process runs on. Pending callers must be
      * notified.
      */
-    void memberStopped(SimulatedMachine machine);
+    default void memberStopped(SimulatedMachine machine) {}
 
     /** Starts the clients. */
     void begin(List<String> addresses);
@@ -60,13 +60,15 @@ public interface Load {
     long completed();
 
     /** Returns whether a machine's application has received exactly the entries up to an index. */
-    boolean isAt(SimulatedMachine machine, long index);
+    default boolean isAt(SimulatedMachine machine, long index) {
+        return machine.hasApplied(index);
+    }
 
     /**
      * At the end of the run, checks that a machine's application received exactly the committed entries. A
      * {@link Violation} may be thrown now or reported shortly afterwards.
      */
-    void checkIsSame(SimulatedMachine machine, List<LogEntry> committed);
+    default void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {}
 
     /** Starts an operation on each of these members and on every client, as a liveness check. All must succeed. */
     List<CompletableFuture<?>> probes(List<SimulatedMachine> machines);
@@ -77,5 +79,5 @@ public interface Load {
      *
      * @param committed the committed log
      */
-    void verify(List<LogEntry> committed);
+    default void verify(List<LogEntry> committed) {}
 }

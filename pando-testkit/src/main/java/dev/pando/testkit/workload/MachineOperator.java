@@ -65,7 +65,6 @@ public final class MachineOperator {
         ignoredUntilNanos.clear();
     }
 
-    /** Needs protocol level 2. */
     void retireAtNextHalt() {
         retires = true;
     }

@@ -135,7 +135,7 @@ public final class Mistakes {
         MachineType<Command, Long> type = isRetirable ? TallyMachine.RETIRABLE : TallyMachine.FRAGILE;
         return withCaller(random, caller -> {
             operator.ignore(type.name(), ignoredNanos);
-            if (isRetirable && expected.hasCatalog() && random.nextBoolean()) {
+            if (isRetirable && random.nextBoolean()) {
                 operator.retireAtNextHalt();
             }
             calls.count(caller, type);
@@ -221,15 +221,9 @@ public final class Mistakes {
         waiter.await(() -> calls.open() == 0, STEP_NANOS, what + " after the faults were healed");
     }
 
-    /** At protocol level 1 there are no timer entries, so only a command makes a deadline fire. */
     private void awaitDeadlines(Waiter waiter, long delayNanos) {
         waiter.await(
-                () -> {
-                    if (expected.hasDeadline() && !expected.hasCatalog() && calls.open() == 0) {
-                        members().stream().limit(1).forEach(caller -> calls.count(caller, TallyMachine.HEALTHY));
-                    }
-                    return !expected.hasDeadline();
-                },
+                () -> !expected.hasDeadline(),
                 delayNanos + LATENESS_NANOS,
                 "the deadlines to fire in a healthy cluster");
     }
@@ -267,10 +261,7 @@ public final class Mistakes {
                 STEP_NANOS,
                 "a poison command to halt its state machine on all members");
         for (Caller caller : callers()) {
-            // Protocol level 1 cannot report one command as halted, so a client's later commands would wait for it.
-            if (caller.member() != null || expected.hasCatalog()) {
-                calls.count(caller, TallyMachine.FRAGILE);
-            }
+            calls.count(caller, TallyMachine.FRAGILE);
             calls.count(caller, TallyMachine.HEALTHY);
             calls.read(caller);
         }

@@ -93,12 +93,7 @@ public final class StateMachineStore implements Store {
 
     @Override
     public boolean isAt(SimulatedMachine machine, long index) {
-        LocalMember member = machine.member();
-        return member != null
-                && member.status()
-                        .machines()
-                        .filter(m -> m.appliedIndex() == index)
-                        .isPresent();
+        return machine.hasApplied(index);
     }
 
     @Override

@@ -159,13 +159,10 @@ final class TallyCalls {
     private void sendBadCommand(Caller caller, SeededRandom random) {
         Command misaddressed = new Command(Action.MISADDRESSED, ++lastId, 0);
         ThreadlessClient client = caller.client();
-        if (client != null && !expected.hasCatalog()) {
-            healthy.sentBadCommandAtLevelOne(caller.host());
-        }
         int choice = random.nextInt(6);
         if (choice == 0) {
             sendToUnregistered(caller, UNKNOWN, misaddressed);
-        } else if (choice == 1 && (client == null || expected.hasCatalog())) { // level 1 carries no kinds
+        } else if (choice == 1) {
             sendToUnregistered(caller, WRONG_KIND, misaddressed);
         } else if (choice == 2 && client != null) {
             expectRejection(caller, "a raw append", client.append(misaddressed.encode()));

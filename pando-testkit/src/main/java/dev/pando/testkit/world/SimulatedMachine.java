@@ -18,6 +18,7 @@ import dev.pando.transport.Transport;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -233,6 +234,20 @@ public final class SimulatedMachine {
     /** Returns the running member, or null. */
     public @Nullable LocalMember member() {
         return member;
+    }
+
+    /** Like {@link #member}, for a machine on which a member must be running. */
+    public LocalMember runningMember() {
+        return Objects.requireNonNull(member, () -> "No member runs on " + this + ".");
+    }
+
+    /** Returns whether a member runs whose state machines have applied exactly the entries up to an index. */
+    public boolean hasApplied(long index) {
+        return member != null
+                && member.status()
+                        .machines()
+                        .filter(machines -> machines.appliedIndex() == index)
+                        .isPresent();
     }
 
     /** Returns whether the running process is repairing the log, after which the member is started. */

@@ -5,6 +5,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.storage.store.LogOptions;
 import dev.pando.storage.testing.Platform;
+import dev.pando.testkit.Violation;
 import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
@@ -79,6 +80,16 @@ public final class World {
         SimulatedMachine machine = new SimulatedMachine(this, number, "127.0.0." + (number + 1), owner);
         machines.add(machine);
         return machine;
+    }
+
+    /** Adds a machine for clients. A task that throws on it is a violation. */
+    public SimulatedMachine clientMachine(Consumer<Violation> onViolation) {
+        return machine(new SimulatedMachine.Owner() {
+            @Override
+            public void broke(SimulatedMachine broken, Throwable failure) {
+                onViolation.accept(new Violation("Client", "a client on " + broken + " failed: " + failure, failure));
+            }
+        });
     }
 
     public List<SimulatedMachine> machines() {
