@@ -41,9 +41,8 @@ public final class StatusReport {
         StatusJson.addFailures(node, status, /* mayRead= */ true);
         ArrayNode members = node.putArray("members");
         for (MemberStatus member : status.members()) {
-            ObjectNode each = StatusJson.member(member);
+            ObjectNode each = StatusJson.member(member, /* withPercent= */ true);
             members.add(each);
-            Json.putKnown(each, "percent", member.percent());
             each.set("access", AccessReport.json(AccessReport.ofMember(status, member.id())));
         }
         machines(status, group).ifPresent(machines -> node.set("machines", machines.json()));

@@ -91,7 +91,9 @@ final class MemberEndpoints {
 
     private void member(Exchange exchange) {
         MemberId id = id(exchange.parameter());
-        exchange.then(member.clusterStatus(), status -> exchange.respond(StatusJson.member(find(status, id))));
+        exchange.then(
+                member.clusterStatus(),
+                status -> exchange.respond(StatusJson.member(find(status, id), /* withPercent= */ false)));
     }
 
     private static MemberStatus find(Status status, MemberId id) {

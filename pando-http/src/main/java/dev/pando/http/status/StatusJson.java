@@ -207,7 +207,7 @@ public final class StatusJson {
     private static void members(ObjectNode node, Status status) {
         ArrayNode array = node.putArray("members");
         for (MemberStatus member : status.members()) {
-            ObjectNode each = member(member);
+            ObjectNode each = member(member, /* withPercent= */ false);
             AccessStatus policy = member.id().equals(status.self())
                     ? status.access()
                     : status.peerAccess().get(member.id());
@@ -218,7 +218,7 @@ public final class StatusJson {
         }
     }
 
-    public static ObjectNode member(MemberStatus member) {
+    public static ObjectNode member(MemberStatus member, boolean withPercent) {
         ObjectNode node = Json.object();
         node.put("id", member.id().toString());
         node.put("address", member.address());
@@ -227,6 +227,9 @@ public final class StatusJson {
         node.put("state", member.state());
         Json.putKnown(node, "matchIndex", member.matchIndex());
         Json.putKnown(node, "lag", member.lag());
+        if (withPercent) {
+            Json.putKnown(node, "percent", member.percent());
+        }
         Json.putKnown(node, "lastContactMs", member.lastContactMs());
         Json.putKnown(node, "roundTripMicros", member.roundTripMicros());
         Json.putKnown(node, "protocolLevel", member.protocolLevel());
