@@ -93,7 +93,7 @@ final class RealProcessTest {
     @CsvSource(delimiter = '|', textBlock = """
         append --via $VIA /dev/zero   | 1 | line 1 exceeds the maximum entry size of 1,048,576 bytes
         shell --via $VIA </dev/zero   | 1 | line 1 is longer than 2,162,688 characters
-        start --listen :0 --data d --http :0 --http-token-file /dev/zero | 2 | /dev/zero has no complete line in its first 64 KiB
+        start --listen :0 --data d --http :0 --http-token-file /dev/zero | 2 | /dev/zero is not UTF-8 text: it has zero bytes
         status --via $VIA --tls-cert /dev/zero --tls-key /dev/zero --tls-ca /dev/zero | 2 | /dev/zero is larger than 1 MiB
         """)
     void anEndlessLineIsRejected(String command, int exitCode, String message) throws Exception {
