@@ -136,7 +136,7 @@ final class RuntimeArchitectureTest {
                         "local.LocalSessions",
                         "node.ClusterSurvey",
                         "node.CommitPipeline",
-                        "node.Component",
+                        "node.ComponentCycle",
                         "node.ConnectionAcceptor",
                         "node.LeaderRequestRouter",
                         "node.NodeComponents",

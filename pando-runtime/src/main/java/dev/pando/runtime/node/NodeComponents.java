@@ -81,7 +81,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A component that calls one of a higher layer, or one that is created later, declares an interface for those calls.
  * {@link SessionWiring}, {@link PeerWiring} and {@link CommitPipeline} implement the interfaces on the path of an
- * append. A component that needs ticks or must be stopped also has an entry in {@link Component}.
+ * append. A component that needs ticks or must be stopped also has an entry in {@link ComponentCycle}.
  */
 public final class NodeComponents {
     /** A learner is removed after it makes no progress for this many join timeouts. */

@@ -36,14 +36,14 @@ final class QuiescingNode implements Replica {
     public void tick() {
         health = components.health.state();
         failures = components.monitor.failures().all();
-        Component.tickAll(node);
+        ComponentCycle.tickAll(node);
     }
 
     @Override
     public boolean isIdle() {
         return health == components.health.state()
                 && failures.equals(components.monitor.failures().all())
-                && Component.areAllIdle(node);
+                && ComponentCycle.areAllIdle(node);
     }
 
     /** A leader wakes an election timeout before it would remove a member, so that a live one can still respond. */

@@ -149,7 +149,7 @@ public final class RaftNode implements NodeContext {
         loop().schedule(config().tickNanos(), () -> {
             if (!stopped) {
                 scheduleTick();
-                Component.tickAll(this);
+                ComponentCycle.tickAll(this);
             }
         });
     }
@@ -412,7 +412,7 @@ public final class RaftNode implements NodeContext {
             quiescence.stop();
         }
         RaftException reason = cause instanceof RaftException raft ? raft : closedBy(cause);
-        Component.stopAll(this, reason);
+        ComponentCycle.stopAll(this, reason);
         stopListener.stopped(reason, cause);
     }
 
