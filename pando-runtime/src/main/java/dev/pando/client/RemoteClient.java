@@ -17,6 +17,7 @@ import dev.pando.Peer;
 import dev.pando.RaftException;
 import dev.pando.Replay;
 import dev.pando.Status;
+import dev.pando.admin.AdminClient;
 import dev.pando.admin.AdminOperation;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
@@ -29,11 +30,10 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.ClientQuery;
 import dev.pando.client.tail.BackupDownload;
 import dev.pando.client.tail.RemoteReplay;
-import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.argument.CompactionIndex;
 import dev.pando.internal.argument.StartIndex;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.call.StartWatch;
 import dev.pando.internal.command.CommandReserves;
@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
  * The {@link PandoClient} implementation. It passes calls to a non-blocking {@link ClientEngine} and blocks the calling
  * thread for synchronous methods. Its threads and transport come from {@link ClientResources}. Thread-safe.
  */
-public final class RemoteClient implements PandoClient {
+public final class RemoteClient extends AdminClient {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
 
     private static final int MAX_PENDING = 1024;
@@ -305,143 +305,29 @@ public final class RemoteClient implements PandoClient {
         return Members.of(status());
     }
 
-    @Override
-    public void remove(MemberId member) {
-        awaitAdminOperation(AdminOperation.removal(Objects.requireNonNull(member, "member")));
-    }
-
-    @Override
-    public CompletableFuture<Void> removeAsync(MemberId member) {
-        return runAdmin(AdminOperation.removal(Objects.requireNonNull(member, "member")));
-    }
-
-    @Override
-    public void skip(long index) {
-        guards.machineCalls.check();
-        awaitAdminOperation(AdminOperation.skip(index, false));
-    }
-
-    @Override
-    public CompletableFuture<Void> skipAsync(long index) {
-        return runAdmin(AdminOperation.skip(index, false));
-    }
-
-    @Override
-    public void forceSkip(long index) {
-        guards.machineCalls.check();
-        awaitAdminOperation(AdminOperation.skip(index, true));
-    }
-
-    @Override
-    public CompletableFuture<Void> forceSkipAsync(long index) {
-        return runAdmin(AdminOperation.skip(index, true));
-    }
-
-    @Override
-    public void postponeDeadline(long index, Duration delay) {
-        awaitAdminOperation(AdminOperation.postponement(index, delay));
-    }
-
-    @Override
-    public CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
-        return runAdmin(AdminOperation.postponement(index, delay));
-    }
-
-    @Override
-    public void replaceState(MemberId member) {
-        awaitAdminOperation(AdminOperation.stateReplacement(Objects.requireNonNull(member, "member")));
-    }
-
-    @Override
-    public CompletableFuture<Void> replaceStateAsync(MemberId member) {
-        return runAdmin(AdminOperation.stateReplacement(Objects.requireNonNull(member, "member")));
-    }
-
-    @Override
-    public void dismissAlarm() {
-        awaitAdminOperation(AdminOperation.alarmDismissal());
-    }
-
-    @Override
-    public CompletableFuture<Void> dismissAlarmAsync() {
-        return runAdmin(AdminOperation.alarmDismissal());
-    }
-
-    @Override
-    public void giveUpOldCluster() {
-        awaitAdminOperation(AdminOperation.givingUpOldCluster());
-    }
-
-    @Override
-    public CompletableFuture<Void> giveUpOldClusterAsync() {
-        return runAdmin(AdminOperation.givingUpOldCluster());
-    }
-
-    @Override
-    public void retire(String machine) {
-        guards.machineCalls.check();
-        awaitAdminOperation(AdminOperation.retirement(machine));
-    }
-
-    @Override
-    public CompletableFuture<Void> retireAsync(String machine) {
-        return runAdmin(AdminOperation.retirement(machine));
-    }
-
-    @Override
-    public void reconfigure(Reconfiguration wanted) {
-        awaitAdminOperation(AdminOperation.reconfiguration(Objects.requireNonNull(wanted, "wanted")));
-    }
-
-    @Override
-    public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
-        return runAdmin(AdminOperation.reconfiguration(Objects.requireNonNull(wanted, "wanted")));
-    }
-
-    @Override
-    public void transferLeadership() {
-        awaitAdminOperation(AdminOperation.transfer(null));
-    }
-
-    @Override
-    public void transferLeadership(MemberId target) {
-        awaitAdminOperation(AdminOperation.transfer(Objects.requireNonNull(target, "target")));
-    }
-
-    @Override
-    public CompletableFuture<Void> transferLeadershipAsync() {
-        return runAdmin(AdminOperation.transfer(null));
-    }
-
-    @Override
-    public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
-        return runAdmin(AdminOperation.transfer(Objects.requireNonNull(target, "target")));
-    }
-
     /** Starts an admin operation. The future completes on the callback thread, because the loop must never block. */
-    private CompletableFuture<Void> runAdmin(AdminOperation operation) {
+    @Override
+    protected CompletableFuture<Void> runAdmin(AdminOperation operation) {
         CompletableFuture<Void> result = guards.futures.newFuture();
         CompletableFuture<?> unused = engine.runAdmin(operation)
-                .whenCompleteAsync(
-                        (done, failure) -> {
-                            if (failure == null) {
-                                result.complete(null);
-                            } else {
-                                result.completeExceptionally(failure);
-                            }
-                        },
-                        callbacks);
+                .whenCompleteAsync((done, failure) -> Futures.complete(result, null, failure), callbacks);
         return result;
     }
 
     /** Waits for the engine's own future, so that the call also works on the callback thread. */
-    private void awaitAdminOperation(AdminOperation operation) {
+    @Override
+    protected void awaitAdminOperation(AdminOperation operation) {
         await(
                 engine.runAdmin(operation),
                 e -> new OutcomeUnknownException(
                         "The thread was interrupted while waiting for the response. The operation may have taken effect"
                                 + " or still may.",
                         e));
+    }
+
+    @Override
+    protected void checkMayAwaitMachines() {
+        guards.machineCalls.check();
     }
 
     @Override

@@ -8,19 +8,18 @@ import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.Members;
 import dev.pando.NotDoneException;
-import dev.pando.PandoClient;
 import dev.pando.Peer;
 import dev.pando.Replay;
 import dev.pando.Status;
-import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Reconfiguration;
+import dev.pando.admin.AdminClient;
+import dev.pando.admin.AdminOperation;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A client on which no group is selected, so that each method for a single cluster fails. Stateless. */
-abstract class GrouplessClient implements PandoClient {
+abstract class GrouplessClient extends AdminClient {
 
     private static NotDoneException noGroup() {
         return new NotDoneException("This client is connected to hosts, which run many groups. Select a group with"
@@ -88,113 +87,13 @@ abstract class GrouplessClient implements PandoClient {
     }
 
     @Override
-    public final void remove(MemberId member) {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> removeAsync(MemberId member) {
+    protected final CompletableFuture<Void> runAdmin(AdminOperation operation) {
         return CompletableFuture.failedFuture(noGroup());
     }
 
     @Override
-    public final void reconfigure(Reconfiguration wanted) {
+    protected final void awaitAdminOperation(AdminOperation operation) {
         throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void transferLeadership() {
-        throw noGroup();
-    }
-
-    @Override
-    public final void transferLeadership(MemberId target) {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> transferLeadershipAsync() {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void skip(long index) {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> skipAsync(long index) {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void forceSkip(long index) {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> forceSkipAsync(long index) {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void postponeDeadline(long index, Duration delay) {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> postponeDeadlineAsync(long index, Duration delay) {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void replaceState(MemberId member) {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> replaceStateAsync(MemberId member) {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void dismissAlarm() {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> dismissAlarmAsync() {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void giveUpOldCluster() {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> giveUpOldClusterAsync() {
-        return CompletableFuture.failedFuture(noGroup());
-    }
-
-    @Override
-    public final void retire(String machine) {
-        throw noGroup();
-    }
-
-    @Override
-    public final CompletableFuture<Void> retireAsync(String machine) {
-        return CompletableFuture.failedFuture(noGroup());
     }
 
     @Override
