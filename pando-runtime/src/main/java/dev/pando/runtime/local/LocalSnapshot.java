@@ -1,11 +1,11 @@
 package dev.pando.runtime.local;
 
-import dev.pando.ClosedException;
 import dev.pando.Listener;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.StorageFailedException;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.StreamedSnapshot;
 import dev.pando.internal.format.EmptyState;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.SnapshotCodec;
@@ -13,19 +13,15 @@ import dev.pando.storage.store.CorruptLogException;
 import dev.pando.storage.store.LogStore;
 import dev.pando.storage.store.SnapshotStore;
 import java.io.IOException;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The application's read handle for a member's snapshot. Reads run on the calling thread. Not thread-safe. */
-final class LocalSnapshot implements Snapshot {
+final class LocalSnapshot extends StreamedSnapshot {
     private final SnapshotStore.Reader reader;
     private final Consumer<CorruptLogException> onCorruption;
-    private boolean isTaken;
     private boolean holdsState;
-    private volatile boolean isClosed;
 
     private LocalSnapshot(SnapshotStore.Reader reader, Consumer<CorruptLogException> onCorruption) {
         this.reader = reader;
@@ -66,12 +62,6 @@ final class LocalSnapshot implements Snapshot {
         return holdsState;
     }
 
-    private void checkOpen() {
-        if (isClosed) {
-            throw new ClosedException("The snapshot is closed. Open it again.");
-        }
-    }
-
     @Override
     public long index() {
         return reader.snapshot().point().index();
@@ -83,71 +73,33 @@ final class LocalSnapshot implements Snapshot {
     }
 
     @Override
-    public Iterator<byte[]> iterator() {
-        checkOpen();
-        if (isTaken) {
-            throw new IllegalStateException("A snapshot can be iterated only once. Open it again.");
-        }
-        isTaken = true;
+    protected @Nullable EventSource openEvents() {
         try {
             SnapshotCodec.Input content = new SnapshotCodec.Input(reader);
             SessionTable unused = content.sessions();
-            if (content.hasStateMachines()) {
-                throw new IllegalStateException(
-                        "The snapshot holds state machine data, which only the state machines can read.");
-            }
-            return new Events(content);
+            return content.hasStateMachines() ? null : () -> readEvent(content);
         } catch (IOException e) {
+            throw unreadable(e, onCorruption);
+        }
+    }
+
+    private byte @Nullable [] readEvent(SnapshotCodec.Input content) {
+        try {
+            byte[] event = content.event();
+            holdsState |= event != null;
+            return event != null && EmptyState.isMarker(event) ? content.event() : event;
+        } catch (IOException e) {
+            checkOpen(); // another thread may have closed it, which is no sign of corruption
             throw unreadable(e, onCorruption);
         }
     }
 
     @Override
-    public void close() {
-        isClosed = true;
+    protected void release() {
         try {
             reader.close();
         } catch (IOException e) {
             throw unreadable(e, onCorruption);
-        }
-    }
-
-    private final class Events implements Iterator<byte[]> {
-        private final SnapshotCodec.Input content;
-        private byte @Nullable [] ahead;
-        private boolean isExhausted;
-
-        Events(SnapshotCodec.Input content) {
-            this.content = content;
-        }
-
-        @Override
-        public boolean hasNext() {
-            if (ahead == null && !isExhausted) {
-                checkOpen();
-                try {
-                    ahead = content.event();
-                    holdsState |= ahead != null;
-                    if (ahead != null && EmptyState.isMarker(ahead)) {
-                        ahead = content.event();
-                    }
-                } catch (IOException e) {
-                    checkOpen(); // another thread may have closed it, which is no sign of corruption
-                    throw unreadable(e, onCorruption);
-                }
-                isExhausted = ahead == null;
-            }
-            return ahead != null;
-        }
-
-        @Override
-        public byte[] next() {
-            byte[] event = hasNext() ? ahead : null;
-            if (event == null) {
-                throw new NoSuchElementException("The snapshot has no more events.");
-            }
-            ahead = null;
-            return event;
         }
     }
 
