@@ -259,17 +259,18 @@ public final class MemberLauncher implements AutoCloseable {
         String name = "pando-host-" + ListenAddresses.parse(listen).port();
         AccessControl access = AccessLifecycle.open(toNodeOptions(options), new AuditLog());
         Transport transport = DenyListTransport.around(transport(options, listen, threads), access);
-        SystemEnvironment system = new SystemEnvironment(threads, disk(options), transport, access, watch::report);
         try {
-            return new PooledEnvironment(name, threads, system, hostOptions);
+            return new PooledEnvironment(name, threads, disk(options), transport, access, watch::report, hostOptions);
         } catch (Throwable e) {
-            system.close();
+            transport.close();
             throw e;
         }
     }
 
     public static ThreadFactory threads(RaftOptions options) {
-        return options.threadFactory() != null ? options.threadFactory() : MemberLauncher::daemon;
+        return options.threadFactory() != null
+                ? options.threadFactory()
+                : Thread.ofPlatform().daemon().factory();
     }
 
     private static Disk disk(RaftOptions options) {
@@ -395,11 +396,5 @@ public final class MemberLauncher implements AutoCloseable {
         });
         Futures.awaitAtMost(
                 watch.guard(created), Timeouts.toMillis(options.joinTimeout()), MemberLauncher::interrupted);
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task);
-        thread.setDaemon(true);
-        return thread;
     }
 }

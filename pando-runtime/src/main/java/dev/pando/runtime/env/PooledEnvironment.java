@@ -8,36 +8,37 @@ import dev.pando.internal.loop.LoopPool.Mode;
 import dev.pando.internal.loop.LoopTimer;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Transport;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The production environment of a host. Its loops share one {@link LoopPool} per {@link LoopKind} and one timer. A pool
  * that is never used starts no thread. Thread-safe.
  */
-public final class PooledEnvironment implements Environment {
+public final class PooledEnvironment extends SystemEnvironment {
     /** The notifier pool's threads while no subscriber blocks. */
     private static final int NOTIFIER_THREADS = 2;
-
-    /** Supplies everything but loops. */
-    private final SystemEnvironment system;
 
     private final LoopTimer timer;
     private final Map<LoopKind, LoopPool> pools = new EnumMap<>(LoopKind.class);
 
     /** @param name the prefix of the threads' names, such as {@code pando-host-10240} */
-    public PooledEnvironment(String name, ThreadFactory threads, Disk disk, Transport transport, HostOptions options) {
-        this(name, threads, new SystemEnvironment(threads, disk, transport), options);
-    }
-
-    public PooledEnvironment(String name, ThreadFactory threads, SystemEnvironment system, HostOptions options) {
-        this.system = system;
-        this.timer = new LoopTimer(name + "-timer", threads);
+    public PooledEnvironment(
+            String name,
+            ThreadFactory threads,
+            Disk disk,
+            Transport transport,
+            @Nullable AccessControl access,
+            Consumer<Throwable> failStart,
+            HostOptions options) {
+        // The timer's thread may fail to start, so it precedes the share of the process's memory budgets.
+        LoopTimer started = new LoopTimer(name + "-timer", threads);
+        super(threads, disk, transport, access, failStart);
+        this.timer = started;
         for (LoopKind kind : LoopKind.values()) {
             Pool pool = poolFor(kind, options);
             pools.put(kind, new LoopPool(name + "-" + pool.name(), pool.threads(), threads, timer, pool.mode()));
@@ -68,61 +69,11 @@ public final class PooledEnvironment implements Environment {
         return Objects.requireNonNull(pools.get(kind)).loop(onFailure);
     }
 
-    @Override
-    public AccessControl access(NodeOptions options) {
-        return system.access(options);
-    }
-
-    @Override
-    public ThreadFactory taskThreads() {
-        return system.taskThreads();
-    }
-
-    @Override
-    public void failStart(Throwable error) {
-        system.failStart(error);
-    }
-
-    @Override
-    public Disk disk() {
-        return system.disk();
-    }
-
-    @Override
-    public boolean watchesDataDirectory() {
-        return system.watchesDataDirectory();
-    }
-
-    @Override
-    public Path machineDirectory(Path usual) throws IOException {
-        return system.machineDirectory(usual);
-    }
-
-    @Override
-    public Transport transport() {
-        return system.transport();
-    }
-
-    @Override
-    public MemoryBudgets memory() {
-        return system.memory();
-    }
-
-    @Override
-    public long wallClockMs(EventLoop clock) {
-        return System.currentTimeMillis();
-    }
-
-    @Override
-    public long random() {
-        return system.random();
-    }
-
     /** Closes the transport, and lets the threads end once they have run what is queued. Does not wait for them. */
     @Override
     public void close() {
         try {
-            system.close();
+            super.close();
         } finally {
             pools.values().forEach(LoopPool::close);
             timer.close();

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The production environment: real threads, a secure random source, and the given disk and transport. */
-public final class SystemEnvironment implements Environment {
+public sealed class SystemEnvironment implements Environment permits PooledEnvironment {
     private final SecureRandom random = new SecureRandom();
     private final ThreadFactory threads;
     private final Disk disk;
@@ -28,10 +28,6 @@ public final class SystemEnvironment implements Environment {
 
     /** The loops created so far. */
     private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
-
-    public SystemEnvironment(ThreadFactory threads, Disk disk, Transport transport) {
-        this(threads, disk, transport, null, error -> {});
-    }
 
     /**
      * @param access the access control that already guards the transport, if any

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("real-clock")
 final class MemberLoopsTest {
-    private final Environment environment =
-            new SystemEnvironment(Thread::new, new InMemoryDisk(), new VirtualEnvironment().transport());
+    private final Environment environment = new SystemEnvironment(
+            Thread::new, new InMemoryDisk(), new VirtualEnvironment().transport(), /* access= */ null, error -> {});
     private final MemberLoops loops = new MemberLoops(environment, "test", toNodeOptions(Raft.options()));
     private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
 
