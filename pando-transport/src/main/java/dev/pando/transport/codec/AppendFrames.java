@@ -16,7 +16,12 @@ final class AppendFrames {
             new FrameType<>(36, Packet.SessionOpened.class, AppendFrames::write, AppendFrames::sessionOpened),
             new FrameType<>(37, Packet.Refused.class, AppendFrames::write, AppendFrames::refused),
             new FrameType<>(38, Packet.ReadIndex.class, AppendFrames::write, AppendFrames::readIndex),
-            new FrameType<>(39, Packet.ReadIndexReply.class, AppendFrames::write, AppendFrames::readIndexReply),
+            FrameType.ofIdAndNumber(
+                    39,
+                    Packet.ReadIndexReply.class,
+                    Packet.ReadIndexReply::requestId,
+                    Packet.ReadIndexReply::index,
+                    Packet.ReadIndexReply::new),
             new FrameType<>(40, Packet.CommandResults.class, AppendFrames::write, AppendFrames::commandResults),
             new FrameType<>(41, Packet.Query.class, AppendFrames::write, AppendFrames::query),
             new FrameType<>(42, Packet.QueryReply.class, AppendFrames::write, AppendFrames::queryReply));
@@ -140,15 +145,6 @@ final class AppendFrames {
             throw new WireFormatException("A read index request has the unknown flags " + flags + ".");
         }
         return new Packet.ReadIndex(requestId, (flags & LEASE_SUFFICES) != 0, (flags & FORWARDED) != 0);
-    }
-
-    private static void write(Packet.ReadIndexReply reply, Output out) throws IOException {
-        out.u64(reply.requestId());
-        out.u64(reply.index());
-    }
-
-    private static Packet.ReadIndexReply readIndexReply(Input in) throws WireFormatException {
-        return new Packet.ReadIndexReply(in.i64(), in.u63());
     }
 
     private static void write(Packet.CommandResults results, Output out) throws IOException {

@@ -7,19 +7,11 @@ import java.util.List;
 /** Encodes and decodes the frames with which a client has a member compact its log: frame types 216 to 223. */
 final class CompactionFrames {
     static final List<FrameType<?>> TYPES = List.of(
-            new FrameType<>(216, Packet.Compact.class, CompactionFrames::write, CompactionFrames::compact),
+            FrameType.ofIdAndNumber(
+                    216, Packet.Compact.class, Packet.Compact::requestId, Packet.Compact::upTo, Packet.Compact::new),
             new FrameType<>(217, Packet.CompactReply.class, CompactionFrames::write, CompactionFrames::reply));
 
     private CompactionFrames() {}
-
-    private static void write(Packet.Compact compact, Output out) throws IOException {
-        out.u64(compact.requestId());
-        out.u64(compact.upTo());
-    }
-
-    private static Packet.Compact compact(Input in) throws WireFormatException {
-        return new Packet.Compact(in.i64(), in.u63());
-    }
 
     private static void write(Packet.CompactReply reply, Output out) throws IOException {
         out.u64(reply.requestId());

@@ -9,7 +9,7 @@ final class ExportFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(192, Packet.ExportOpen.class, ExportFrames::write, ExportFrames::open),
             new FrameType<>(193, Packet.ExportOpened.class, ExportFrames::write, ExportFrames::opened),
-            new FrameType<>(194, Packet.ExportRead.class, ExportFrames::write, ExportFrames::read),
+            FrameType.ofId(194, Packet.ExportRead.class, Packet.ExportRead::requestId, Packet.ExportRead::new),
             new FrameType<>(195, Packet.ExportChunk.class, ExportFrames::write, ExportFrames::chunk),
             new FrameType<>(196, Packet.ExportEntries.class, ExportFrames::write, ExportFrames::entries),
             new FrameType<>(197, Packet.Compacted.class, ExportFrames::write, ExportFrames::compacted));
@@ -34,14 +34,6 @@ final class ExportFrames {
 
     private static Packet.ExportOpened opened(Input in) throws WireFormatException {
         return new Packet.ExportOpened(in.i64(), SnapshotFrames.point(in), in.i64(), in.flag());
-    }
-
-    private static void write(Packet.ExportRead read, Output out) throws IOException {
-        out.u64(read.requestId());
-    }
-
-    private static Packet.ExportRead read(Input in) throws WireFormatException {
-        return new Packet.ExportRead(in.i64());
     }
 
     private static void write(Packet.ExportChunk chunk, Output out) throws IOException {

@@ -13,12 +13,18 @@ import org.jspecify.annotations.Nullable;
 final class MachineFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(128, Packet.Registered.class, MachineFrames::write, MachineFrames::registered),
-            new FrameType<>(129, Packet.Skip.class, MachineFrames::write, MachineFrames::skip),
+            FrameType.ofIdAndNumber(
+                    129, Packet.Skip.class, Packet.Skip::requestId, Packet.Skip::index, Packet.Skip::new),
             new FrameType<>(132, Packet.PostponeDeadline.class, MachineFrames::write, MachineFrames::postponement),
-            new FrameType<>(133, Packet.ForceSkip.class, MachineFrames::write, MachineFrames::forceSkip),
+            FrameType.ofIdAndNumber(
+                    133,
+                    Packet.ForceSkip.class,
+                    Packet.ForceSkip::requestId,
+                    Packet.ForceSkip::index,
+                    Packet.ForceSkip::new),
             new FrameType<>(130, Packet.Retire.class, MachineFrames::write, MachineFrames::retire),
             new FrameType<>(134, Packet.SettleAlarm.class, MachineFrames::write, MachineFrames::settleAlarm),
-            new FrameType<>(131, Packet.Done.class, MachineFrames::write, MachineFrames::done));
+            FrameType.ofId(131, Packet.Done.class, Packet.Done::requestId, Packet.Done::new));
 
     /** The size of a reference whose strings are empty. */
     static final int REF_BYTES = 2 * Short.BYTES;
@@ -66,24 +72,6 @@ final class MachineFrames {
         return new Packet.Registered(refs(in));
     }
 
-    private static void write(Packet.Skip skip, Output out) throws IOException {
-        out.u64(skip.requestId());
-        out.u64(skip.index());
-    }
-
-    private static Packet.Skip skip(Input in) throws WireFormatException {
-        return new Packet.Skip(in.i64(), in.u63());
-    }
-
-    private static void write(Packet.ForceSkip skip, Output out) throws IOException {
-        out.u64(skip.requestId());
-        out.u64(skip.index());
-    }
-
-    private static Packet.ForceSkip forceSkip(Input in) throws WireFormatException {
-        return new Packet.ForceSkip(in.i64(), in.u63());
-    }
-
     private static void write(Packet.PostponeDeadline request, Output out) throws IOException {
         out.u64(request.requestId());
         out.u64(request.index());
@@ -113,13 +101,5 @@ final class MachineFrames {
 
     private static Packet.Retire retire(Input in) throws WireFormatException {
         return new Packet.Retire(in.i64(), in.text(), in.flag());
-    }
-
-    private static void write(Packet.Done done, Output out) throws IOException {
-        out.u64(done.requestId());
-    }
-
-    private static Packet.Done done(Input in) throws WireFormatException {
-        return new Packet.Done(in.i64());
     }
 }

@@ -16,8 +16,8 @@ final class MembershipFrames {
             new FrameType<>(49, Packet.Joining.class, MembershipFrames::write, MembershipFrames::joining),
             new FrameType<>(50, Packet.Reconfigure.class, MembershipFrames::write, MembershipFrames::reconfigure),
             new FrameType<>(51, Packet.Reconfigured.class, MembershipFrames::write, MembershipFrames::reconfigured),
-            new FrameType<>(52, Packet.Leave.class, MembershipFrames::write, MembershipFrames::leave),
-            new FrameType<>(53, Packet.Left.class, MembershipFrames::write, MembershipFrames::left),
+            FrameType.ofId(52, Packet.Leave.class, Packet.Leave::requestId, Packet.Leave::new),
+            FrameType.ofId(53, Packet.Left.class, Packet.Left::requestId, Packet.Left::new),
             new FrameType<>(56, Packet.Transfer.class, MembershipFrames::write, MembershipFrames::transfer),
             new FrameType<>(57, Packet.Transferred.class, MembershipFrames::write, MembershipFrames::transferred));
 
@@ -104,22 +104,6 @@ final class MembershipFrames {
         } catch (IllegalArgumentException e) {
             throw new WireFormatException("A configuration is not valid: " + Failures.messageOf(e), e);
         }
-    }
-
-    private static void write(Packet.Leave leave, Output out) throws IOException {
-        out.u64(leave.requestId());
-    }
-
-    private static Packet.Leave leave(Input in) throws WireFormatException {
-        return new Packet.Leave(in.i64());
-    }
-
-    private static void write(Packet.Left left, Output out) throws IOException {
-        out.u64(left.requestId());
-    }
-
-    private static Packet.Left left(Input in) throws WireFormatException {
-        return new Packet.Left(in.i64());
     }
 
     private static void write(Packet.Transfer transfer, Output out) throws IOException {

@@ -9,7 +9,7 @@ import java.util.List;
 final class QueryFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(176, Packet.QueryChunk.class, QueryFrames::write, QueryFrames::chunk),
-            new FrameType<>(177, Packet.QueryNull.class, QueryFrames::write, QueryFrames::nullResult),
+            FrameType.ofId(177, Packet.QueryNull.class, Packet.QueryNull::requestId, Packet.QueryNull::new),
             new FrameType<>(178, Packet.QueryThrew.class, QueryFrames::write, QueryFrames::threw),
             new FrameType<>(179, Packet.QueryHalted.class, QueryFrames::write, QueryFrames::halted));
 
@@ -29,14 +29,6 @@ final class QueryFrames {
                     + chunk.offset() + " does not fit a query result of " + chunk.totalBytes() + " bytes.");
         }
         return chunk;
-    }
-
-    private static void write(Packet.QueryNull reply, Output out) throws IOException {
-        out.u64(reply.requestId());
-    }
-
-    private static Packet.QueryNull nullResult(Input in) throws WireFormatException {
-        return new Packet.QueryNull(in.i64());
     }
 
     private static void write(Packet.QueryThrew threw, Output out) throws IOException {

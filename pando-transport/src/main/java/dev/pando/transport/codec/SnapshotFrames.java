@@ -12,7 +12,12 @@ import java.util.List;
 /** Encodes and decodes the frames for chunked snapshot transfer: frame types 96 to 111. */
 final class SnapshotFrames {
     static final List<FrameType<?>> TYPES = List.of(
-            new FrameType<>(96, Packet.SnapshotQuery.class, SnapshotFrames::write, SnapshotFrames::query),
+            FrameType.ofIdAndNumber(
+                    96,
+                    Packet.SnapshotQuery.class,
+                    Packet.SnapshotQuery::requestId,
+                    Packet.SnapshotQuery::minIndex,
+                    Packet.SnapshotQuery::new),
             new FrameType<>(97, Packet.SnapshotOffer.class, SnapshotFrames::write, SnapshotFrames::offer),
             new FrameType<>(98, Packet.SnapshotRead.class, SnapshotFrames::write, SnapshotFrames::read),
             new FrameType<>(99, Packet.SnapshotPiece.class, SnapshotFrames::write, SnapshotFrames::chunk));
@@ -20,15 +25,6 @@ final class SnapshotFrames {
     private static final int MEMBER_BYTES = 2 * Long.BYTES;
 
     private SnapshotFrames() {}
-
-    private static void write(Packet.SnapshotQuery query, Output out) throws IOException {
-        out.u64(query.requestId());
-        out.u64(query.minIndex());
-    }
-
-    private static Packet.SnapshotQuery query(Input in) throws WireFormatException {
-        return new Packet.SnapshotQuery(in.i64(), in.u63());
-    }
 
     private static void write(Packet.SnapshotOffer offer, Output out) throws IOException {
         out.u64(offer.requestId());

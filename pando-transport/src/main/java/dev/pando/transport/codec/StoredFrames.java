@@ -10,7 +10,7 @@ final class StoredFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(112, Packet.ReadStored.class, StoredFrames::write, StoredFrames::readStored),
             new FrameType<>(113, Packet.Stored.class, StoredFrames::write, StoredFrames::stored),
-            new FrameType<>(114, Packet.TermQuery.class, StoredFrames::write, StoredFrames::termQuery),
+            FrameType.ofId(114, Packet.TermQuery.class, Packet.TermQuery::requestId, Packet.TermQuery::new),
             new FrameType<>(115, Packet.TermReply.class, StoredFrames::write, StoredFrames::termReply));
 
     /** An id and an empty address. */
@@ -40,14 +40,6 @@ final class StoredFrames {
 
     private static Packet.Stored stored(Input in) throws WireFormatException {
         return new Packet.Stored(in.i64(), in.u63(), in.records(), in.u63(), in.u63());
-    }
-
-    private static void write(Packet.TermQuery query, Output out) throws IOException {
-        out.u64(query.requestId());
-    }
-
-    private static Packet.TermQuery termQuery(Input in) throws WireFormatException {
-        return new Packet.TermQuery(in.i64());
     }
 
     private static void write(Packet.TermReply reply, Output out) throws IOException {

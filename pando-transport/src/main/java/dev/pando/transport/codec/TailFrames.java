@@ -8,10 +8,20 @@ import java.util.List;
 final class TailFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(80, Packet.Tail.class, TailFrames::write, TailFrames::tail),
-            new FrameType<>(81, Packet.TailCredit.class, TailFrames::write, TailFrames::tailCredit),
-            new FrameType<>(82, Packet.TailCancel.class, TailFrames::write, TailFrames::tailCancel),
+            FrameType.ofIdAndNumber(
+                    81,
+                    Packet.TailCredit.class,
+                    Packet.TailCredit::requestId,
+                    Packet.TailCredit::bytes,
+                    Packet.TailCredit::new),
+            FrameType.ofId(82, Packet.TailCancel.class, Packet.TailCancel::requestId, Packet.TailCancel::new),
             new FrameType<>(83, Packet.TailEntries.class, TailFrames::write, TailFrames::tailEntries),
-            new FrameType<>(84, Packet.TailEnd.class, TailFrames::write, TailFrames::tailEnd));
+            FrameType.ofIdAndNumber(
+                    84,
+                    Packet.TailEnd.class,
+                    Packet.TailEnd::requestId,
+                    Packet.TailEnd::lastIndex,
+                    Packet.TailEnd::new));
 
     private TailFrames() {}
 
@@ -26,23 +36,6 @@ final class TailFrames {
         return new Packet.Tail(in.i64(), in.u63(), in.flag(), in.u63());
     }
 
-    private static void write(Packet.TailCredit credit, Output out) throws IOException {
-        out.u64(credit.requestId());
-        out.u64(credit.bytes());
-    }
-
-    private static Packet.TailCredit tailCredit(Input in) throws WireFormatException {
-        return new Packet.TailCredit(in.i64(), in.u63());
-    }
-
-    private static void write(Packet.TailCancel cancel, Output out) throws IOException {
-        out.u64(cancel.requestId());
-    }
-
-    private static Packet.TailCancel tailCancel(Input in) throws WireFormatException {
-        return new Packet.TailCancel(in.i64());
-    }
-
     private static void write(Packet.TailEntries tail, Output out) throws IOException {
         out.u64(tail.requestId());
         out.records(tail.entries());
@@ -50,14 +43,5 @@ final class TailFrames {
 
     private static Packet.TailEntries tailEntries(Input in) throws WireFormatException {
         return new Packet.TailEntries(in.i64(), in.records());
-    }
-
-    private static void write(Packet.TailEnd end, Output out) throws IOException {
-        out.u64(end.requestId());
-        out.u64(end.lastIndex());
-    }
-
-    private static Packet.TailEnd tailEnd(Input in) throws WireFormatException {
-        return new Packet.TailEnd(in.i64(), in.u63());
     }
 }
