@@ -14,29 +14,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives offline tools an up-to-date view of a data directory. For a host's replica, it locks the host and replays the
  * host's journal, without which a stale log would look intact. Any other directory is passed through. Not thread-safe.
+ *
+ * @param disk the disk through which the directory must be used
+ * @param path the path under which the directory must be used
+ * @param group the name of the replica's group; null if the directory belongs to no host
+ * @param refusal why the replay could not bring the directory up to date, and what to do; null if it could
+ * @param isInMemory whether changes to the disk stay in memory
+ * @param lock the host's lock, which {@link #close} releases
  */
-public final class ReplayedDirectory implements AutoCloseable {
-    private final Disk disk;
-    private final Path path;
-    private final @Nullable String group;
-    private final @Nullable String refusal;
-    private final boolean isInMemory;
-    private final Disk.Lock lock;
-
-    private ReplayedDirectory(
-            Disk disk,
-            Path path,
-            @Nullable String group,
-            @Nullable String refusal,
-            boolean isInMemory,
-            Disk.Lock lock) {
-        this.disk = disk;
-        this.path = path;
-        this.group = group;
-        this.refusal = refusal;
-        this.isInMemory = isInMemory;
-        this.lock = lock;
-    }
+public record ReplayedDirectory(
+        Disk disk,
+        Path path,
+        @Nullable String group,
+        @Nullable String refusal,
+        boolean isInMemory,
+        Disk.Lock lock) implements AutoCloseable {
 
     /**
      * Replays in memory, which also works on a read-only disk.
@@ -108,31 +100,6 @@ public final class ReplayedDirectory implements AutoCloseable {
                 refusal,
                 isInMemory,
                 () -> {});
-    }
-
-    /** Returns the disk through which the directory must be used. */
-    public Disk disk() {
-        return disk;
-    }
-
-    /** Returns the path under which the directory must be used. */
-    public Path path() {
-        return path;
-    }
-
-    /** Returns the name of the replica's group; null if the directory belongs to no host. */
-    public @Nullable String group() {
-        return group;
-    }
-
-    /** Returns whether changes to {@link #disk} stay in memory. */
-    public boolean isInMemory() {
-        return isInMemory;
-    }
-
-    /** Returns why the replay could not bring the directory up to date, and what to do; null if it could. */
-    @Nullable String refusal() {
-        return refusal;
     }
 
     /** @throws StorageException if the replay could not bring the directory up to date */

@@ -7,13 +7,47 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Immutable settings of the TCP transport. The defaults suit a LAN. */
-public final class TcpOptions {
-    private final Builder values;
-
-    private TcpOptions(Builder values) {
-        this.values = values;
-    }
+/**
+ * Immutable settings of the TCP transport. The defaults suit a LAN.
+ *
+ * @param threadFactory the factory for all of the transport's threads, which the transport then names. Default: daemon
+ *     threads
+ * @param maxEntryBytes the payload size that every connection carries. A connection's handshake may allow more.
+ *     Default: 1 MiB
+ * @param connectTimeout how long to wait for a TCP connection to one IP address. Default: 3 s
+ * @param greetingTimeout the timeout for the peer's part of the handshake. Default: 10 s
+ * @param maxGreeting the maximum number of connections in the handshake, per listen address. A further connection
+ *     evicts one of them, so that idle unauthenticated connections cannot lock members out. Default: 1,024
+ * @param maxConnections the maximum number of client connections, per listen address. Fewer are admitted if the process
+ *     is short of file descriptors. Connections from members do not count. Default: 16,384
+ * @param sendQueueBytes the maximum frame bytes queued for sending on one connection. Default: 64 MiB, or twice the
+ *     frame limit if that is more, so that the largest entry does not displace the packets around it. The queues of one
+ *     listen address's clients together may hold an eighth of the heap, or 1.5 times this value if that is more, up to
+ *     a quarter of the heap; beyond that, the clients furthest behind are disconnected
+ * @param keepaliveInterval the idle time after which a keepalive is sent. Default: 2 s
+ * @param peerTimeout how long a peer may send nothing, or read nothing, before the connection counts as lost. Default:
+ *     10 s, which each connection extends to twice the election timeout in its handshake
+ * @param isPeerTimeoutSet whether the peer timeout replaces the default, so that no connection extends it
+ * @param closeTimeout how long a locally closed connection may take to send its queued packets. While they are crossing
+ *     a slow link, it is extended to at most the peer timeout, unless the whole transport closes. Default: 1 s
+ * @param tls the TLS settings, or null for plaintext, which is the default
+ * @param ownHost the host name that peers connect to, which this side's certificate must be valid for; null for a
+ *     client
+ */
+public record TcpOptions(
+        ThreadFactory threadFactory,
+        int maxEntryBytes,
+        Duration connectTimeout,
+        Duration greetingTimeout,
+        int maxGreeting,
+        int maxConnections,
+        long sendQueueBytes,
+        Duration keepaliveInterval,
+        Duration peerTimeout,
+        boolean isPeerTimeoutSet,
+        Duration closeTimeout,
+        @Nullable TlsOptions tls,
+        @Nullable String ownHost) {
 
     /** Returns the default options. */
     public static TcpOptions defaults() {
@@ -25,99 +59,15 @@ public final class TcpOptions {
         return new Builder();
     }
 
-    /** Returns a builder initialized with these options. */
-    public Builder toBuilder() {
-        return values.copy();
-    }
-
-    /** The factory for all of the transport's threads, which the transport then names. Default: daemon threads. */
-    public ThreadFactory threadFactory() {
-        return values.threadFactory;
-    }
-
-    /** The payload size that every connection carries. A connection's handshake may allow more. Default: 1 MiB. */
-    public int maxEntryBytes() {
-        return values.maxEntryBytes;
-    }
-
-    /** How long to wait for a TCP connection to one IP address. Default: 3 s. */
-    public Duration connectTimeout() {
-        return values.connectTimeout;
-    }
-
-    /** The timeout for the peer's part of the handshake. Default: 10 s. */
-    public Duration greetingTimeout() {
-        return values.greetingTimeout;
-    }
-
-    /**
-     * The maximum number of connections in the handshake, per listen address. A further connection evicts one of them,
-     * so that idle unauthenticated connections cannot lock members out. Default: 1,024.
-     */
-    public int maxGreeting() {
-        return values.maxGreeting;
-    }
-
-    /**
-     * The maximum number of client connections, per listen address. Fewer are admitted if the process is short of file
-     * descriptors. Connections from members do not count. Default: 16,384.
-     */
-    public int maxConnections() {
-        return values.maxConnections;
-    }
-
-    /**
-     * The maximum frame bytes queued for sending on one connection. Default: 64 MiB, or twice the frame limit if that
-     * is more, so that the largest entry does not displace the packets around it. The queues of one listen
-     * address's clients together may hold an eighth of the heap, or 1.5 times this value if that is more, up to a
-     * quarter of the heap; beyond that, the clients furthest behind are disconnected.
-     */
-    public long sendQueueBytes() {
-        return values.sendQueueBytes != 0
-                ? values.sendQueueBytes
-                : Math.max(64L << 20, 2L * FrameBound.open(values.maxEntryBytes));
-    }
-
-    /** The idle time after which a keepalive is sent. Default: 2 s. */
-    public Duration keepaliveInterval() {
-        return values.keepaliveInterval;
-    }
-
-    /**
-     * How long a peer may send nothing, or read nothing, before the connection counts as lost. Default: 10 s, which each
-     * connection extends to twice the election timeout in its handshake.
-     */
-    public Duration peerTimeout() {
-        return values.peerTimeout;
-    }
-
     /** Returns one connection's peer timeout. By default, a pause that causes no election closes no connection. */
     Duration peerTimeout(int electionTimeoutMs) {
         Duration extended = Duration.ofMillis(2L * electionTimeoutMs);
-        return values.isPeerTimeoutSet || extended.compareTo(values.peerTimeout) < 0 ? values.peerTimeout : extended;
-    }
-
-    /**
-     * How long a locally closed connection may take to send its queued packets. While they are crossing a slow link, it
-     * is extended to at most {@link #peerTimeout}, unless the whole transport closes. Default: 1 s.
-     */
-    public Duration closeTimeout() {
-        return values.closeTimeout;
-    }
-
-    /** The TLS settings, or null for plaintext, which is the default. */
-    public @Nullable TlsOptions tls() {
-        return values.tls;
-    }
-
-    /** The host name that peers connect to, which this side's certificate must be valid for; null for a client. */
-    public @Nullable String ownHost() {
-        return values.ownHost;
+        return isPeerTimeoutSet || extended.compareTo(peerTimeout) < 0 ? peerTimeout : extended;
     }
 
     /** Builds {@link TcpOptions}. Not thread-safe. */
     public static final class Builder {
-        private ThreadFactory threadFactory = Builder::daemon;
+        private ThreadFactory threadFactory = Thread.ofPlatform().daemon().factory();
         private int maxEntryBytes = 1 << 20;
         private Duration connectTimeout = Duration.ofSeconds(3);
         private Duration greetingTimeout = Duration.ofSeconds(10);
@@ -132,30 +82,6 @@ public final class TcpOptions {
         private @Nullable String ownHost;
 
         private Builder() {}
-
-        private static Thread daemon(Runnable task) {
-            Thread thread = new Thread(task);
-            thread.setDaemon(true);
-            return thread;
-        }
-
-        private Builder copy() {
-            Builder copy = new Builder();
-            copy.threadFactory = threadFactory;
-            copy.maxEntryBytes = maxEntryBytes;
-            copy.connectTimeout = connectTimeout;
-            copy.greetingTimeout = greetingTimeout;
-            copy.maxGreeting = maxGreeting;
-            copy.maxConnections = maxConnections;
-            copy.sendQueueBytes = sendQueueBytes;
-            copy.keepaliveInterval = keepaliveInterval;
-            copy.peerTimeout = peerTimeout;
-            copy.isPeerTimeoutSet = isPeerTimeoutSet;
-            copy.closeTimeout = closeTimeout;
-            copy.tls = tls;
-            copy.ownHost = ownHost;
-            return copy;
-        }
 
         /** See {@link TcpOptions#threadFactory}. */
         public Builder threadFactory(ThreadFactory factory) {
@@ -242,7 +168,21 @@ public final class TcpOptions {
                     peerTimeout.compareTo(keepaliveInterval.multipliedBy(2)) >= 0,
                     "peerTimeout (" + peerTimeout.toMillis() + " ms) must be at least twice keepaliveInterval ("
                             + keepaliveInterval.toMillis() + " ms).");
-            return new TcpOptions(copy());
+            long defaultQueueBytes = Math.max(64L << 20, 2L * FrameBound.open(maxEntryBytes));
+            return new TcpOptions(
+                    threadFactory,
+                    maxEntryBytes,
+                    connectTimeout,
+                    greetingTimeout,
+                    maxGreeting,
+                    maxConnections,
+                    sendQueueBytes == 0 ? defaultQueueBytes : sendQueueBytes,
+                    keepaliveInterval,
+                    peerTimeout,
+                    isPeerTimeoutSet,
+                    closeTimeout,
+                    tls,
+                    ownHost);
         }
 
         private static Duration checkDuration(String name, Duration value) {

@@ -44,8 +44,7 @@ final class LoopbackServer implements AutoCloseable {
     /** @param options used by the server and its clients; the server gets its own thread factory */
     LoopbackServer(TcpOptions.Builder options) throws IOException, InterruptedException {
         clients = new TcpTransport(options.build());
-        transport = new TcpTransport(
-                options.build().toBuilder().threadFactory(threads).build());
+        transport = new TcpTransport(options.threadFactory(threads).build());
         listening = transport.listen(":0", acceptor);
         healthyClient = connect(healthyClientHandler);
         Await.next(healthyClientHandler, Event.Opened.class);

@@ -37,7 +37,6 @@ final class TcpOptionsTest {
         TcpOptions options = builder.build();
         builder.maxEntryBytes(6);
         assertThat(options.maxEntryBytes()).isEqualTo(5);
-        assertThat(options.toBuilder().maxGreeting(7).build().maxEntryBytes()).isEqualTo(5);
         assertThat(options.maxGreeting()).isEqualTo(1_024);
     }
 }
