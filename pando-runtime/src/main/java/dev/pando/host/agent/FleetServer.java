@@ -125,47 +125,34 @@ final class FleetServer {
 
     CompletableFuture<?> serve(Request<?> request, HostCaller caller) {
         CallerView view = new CallerView(caller);
-        if (request instanceof Request.Describe) {
-            return completedFuture(describer.describe(view.scope()));
-        } else if (request instanceof Request.Find find) {
-            return find(find.group());
-        } else if (request instanceof Request.Read read) {
-            return read(read, view);
-        } else if (request instanceof Request.Wake wake) {
-            wakeGroup(wake.group());
-            return completedFuture(true);
-        } else if (request instanceof Request.Follow follow) {
-            return follow(follow, view);
-        } else if (request instanceof Request.Step step) {
-            return step(step);
-        } else if (request instanceof Request.Bootstrap bootstrap) {
-            return bootstrap(bootstrap).whenComplete((done, failure) -> jobs.wake());
-        } else if (request instanceof Request.Enrol enrol) {
-            return enrol(enrol.with()).whenComplete((done, failure) -> jobs.wake());
-        } else if (request instanceof Request.Export export) {
-            return completedFuture(export(export));
-        } else if (request instanceof Request.Supersede announcement) {
-            return standaloneRecoveries.onAnnounced(announcement);
-        } else if (request instanceof Request.Introduce introduction) {
-            return onIntroduced(introduction.host());
-        } else if (request instanceof Request.GiveUpOld declaration) {
-            return giveUpOld(declaration.host()).whenComplete((done, failure) -> jobs.wake());
-        } else if (request instanceof Request.DismissAlarm) {
-            return completedFuture(hostAlarm.end());
-        } else if (request instanceof Request.Screen) {
-            return completedFuture(standaloneScreening.evidence());
-        } else if (request instanceof Request.ListTrash) {
-            return completedFuture(view.trash(host.trashEntries()));
-        } else if (request instanceof Request.Untrash untrash) {
-            return untrash(untrash.group(), untrash.cluster());
-        } else if (request instanceof Request.Unfence unfence) {
-            return unfence(unfence.host()).whenComplete((done, failure) -> jobs.wake());
-        } else if (request instanceof Request.Merge merge) {
-            return merge(merge);
-        } else if (request instanceof Request.Cede cede) {
-            return cede(cede);
-        }
-        return commit(((Request.Commit) request).command(), view);
+        return switch (request) {
+            case Request.Describe _ -> completedFuture(describer.describe(view.scope()));
+            case Request.Find find -> find(find.group());
+            case Request.Read read -> read(read, view);
+            case Request.Wake wake -> {
+                wakeGroup(wake.group());
+                yield completedFuture(true);
+            }
+            case Request.Follow follow -> follow(follow, view);
+            case Request.Step step -> step(step);
+            case Request.Bootstrap bootstrap -> bootstrap(bootstrap).whenComplete((done, failure) -> jobs.wake());
+            case Request.Enrol enrol -> enrol(enrol.with()).whenComplete((done, failure) -> jobs.wake());
+            case Request.Export export -> completedFuture(export(export));
+            case Request.Supersede announcement -> standaloneRecoveries.onAnnounced(announcement);
+            case Request.Introduce introduction -> onIntroduced(introduction.host());
+            case Request.GiveUpOld declaration ->
+                giveUpOld(declaration.host()).whenComplete((done, failure) -> jobs.wake());
+            case Request.DismissAlarm _ -> completedFuture(hostAlarm.end());
+            case Request.Screen _ -> completedFuture(standaloneScreening.evidence());
+            case Request.ListTrash _ -> completedFuture(view.trash(host.trashEntries()));
+            case Request.Untrash untrash -> untrash(untrash.group(), untrash.cluster());
+            case Request.Unfence unfence -> unfence(unfence.host()).whenComplete((done, failure) -> jobs.wake());
+            case Request.Merge merge -> merge(merge);
+            case Request.Cede cede -> cede(cede);
+            case Request.Commit commit -> commit(commit.command(), view);
+            case Request.Inspect _, Request.Keep _ ->
+                throw new IllegalArgumentException("The admin server serves " + request + " itself.");
+        };
     }
 
     private CompletableFuture<Boolean> onIntroduced(HostInfo other) {

@@ -58,70 +58,51 @@ record HostRules(Supplier<Metadata> metadata, Predicate<String> isKnownHost) {
     }
 
     void check(HostCaller caller, Request<?> request) {
-        if (request instanceof Request.Describe
-                || request instanceof Request.Read
-                || request instanceof Request.ListTrash
-                || request instanceof Request.Follow) {
-            caller.require(nameOf(request), ANY_MONITOR);
-        } else if (request instanceof Request.Inspect inspect) {
-            // A caller would take a filtered response as evidence that the host lacks the replica.
-            caller.require("list groups", ANY_MONITOR);
-            inspect.groups().forEach(group -> caller.require("inspect group", HostCaller.toSee(group)));
-        } else if (request instanceof Request.Find find) {
-            caller.require("locate group", HostCaller.toSee(find.group()));
-        } else if (request instanceof Request.Wake wake) {
-            caller.require("wake group", HostCaller.toSee(wake.group()));
-        } else if (request instanceof Request.Keep) {
-            caller.requireQuietly("upload backup", FLEET_ADMIN);
-        } else if (request instanceof Request.Untrash untrash) {
-            caller.requireAdminOf("untrash cluster " + untrash.cluster(), List.of(untrash.group()));
-        } else if (request instanceof Request.Unfence unfence) {
-            caller.require("unfence host " + unfence.host(), FLEET_ADMIN);
-        } else if (request instanceof Request.GiveUpOld) {
-            caller.require("give up old hosts", FLEET_ADMIN);
-        } else if (request instanceof Request.DismissAlarm) {
-            caller.require("dismiss alarm", FLEET_ADMIN);
-        } else if (request instanceof Request.Bootstrap bootstrap) {
-            boolean isNew = bootstrap.replaced().equals(ClusterId.UNKNOWN);
-            caller.require(isNew ? "form fleet" : "rebuild fleet " + bootstrap.replaced(), FLEET_ADMIN);
-        } else if (request instanceof Request.Enrol enrol) {
-            caller.require("enrol in the fleet of " + enrol.with().address(), FLEET_ADMIN);
-        } else if (request instanceof Request.Commit commit) {
-            checkCommand(caller, commit.command());
-        } else if (request instanceof Request.Step
-                || request instanceof Request.Merge
-                || request instanceof Request.Cede
-                || request instanceof Request.Export
-                || request instanceof Request.Screen
-                || request instanceof Request.Introduce
-                || request instanceof Request.Supersede) {
-            caller.requireMember(nameOf(request));
-        } else {
-            throw noRule(request);
+        switch (request) {
+            case Request.Describe _, Request.Read _, Request.ListTrash _, Request.Follow _ ->
+                caller.require(nameOf(request), ANY_MONITOR);
+            case Request.Inspect inspect -> {
+                // A caller would take a filtered response as evidence that the host lacks the replica.
+                caller.require("list groups", ANY_MONITOR);
+                inspect.groups().forEach(group -> caller.require("inspect group", HostCaller.toSee(group)));
+            }
+            case Request.Find find -> caller.require("locate group", HostCaller.toSee(find.group()));
+            case Request.Wake wake -> caller.require("wake group", HostCaller.toSee(wake.group()));
+            case Request.Keep _ -> caller.requireQuietly("upload backup", FLEET_ADMIN);
+            case Request.Untrash untrash ->
+                caller.requireAdminOf("untrash cluster " + untrash.cluster(), List.of(untrash.group()));
+            case Request.Unfence unfence -> caller.require("unfence host " + unfence.host(), FLEET_ADMIN);
+            case Request.GiveUpOld _ -> caller.require("give up old hosts", FLEET_ADMIN);
+            case Request.DismissAlarm _ -> caller.require("dismiss alarm", FLEET_ADMIN);
+            case Request.Bootstrap bootstrap -> {
+                boolean isNew = bootstrap.replaced().equals(ClusterId.UNKNOWN);
+                caller.require(isNew ? "form fleet" : "rebuild fleet " + bootstrap.replaced(), FLEET_ADMIN);
+            }
+            case Request.Enrol enrol ->
+                caller.require("enrol in the fleet of " + enrol.with().address(), FLEET_ADMIN);
+            case Request.Commit commit -> checkCommand(caller, commit.command());
+            case Request.Step _,
+                    Request.Merge _,
+                    Request.Cede _,
+                    Request.Export _,
+                    Request.Screen _,
+                    Request.Introduce _,
+                    Request.Supersede _ -> caller.requireMember(nameOf(request));
         }
     }
 
     private void checkCommand(HostCaller caller, Command.OfClient command) {
-        if (command instanceof Command.Submit submit) {
-            checkSubmit(caller, submit);
-        } else if (command instanceof Command.Cancel) {
-            caller.requireQuietly("cancel operation", ANY_ADMIN);
-        } else if (command instanceof Command.Adopt adopt) {
-            checkAdoption(caller, adopt.name(), adopt.cluster());
-        } else if (command instanceof Command.Assign assign) {
-            checkAdoption(caller, assign.name(), assign.cluster());
-        } else if (command instanceof Command.Undrain undrain) {
-            caller.require("undrain host " + undrain.host(), FLEET_ADMIN);
-        } else if (command instanceof Command.Expect expect) {
-            caller.require("add host " + expect.host(), FLEET_ADMIN);
-        } else if (command instanceof Command.RemoveHost remove) {
-            caller.require("remove host " + remove.host(), FLEET_ADMIN);
-        } else if (command instanceof Command.Invite invite) {
-            caller.require("merge the fleet of " + invite.host(), FLEET_ADMIN);
-        } else if (command instanceof Command.MarkCopy) {
-            caller.requireMember("mark copy");
-        } else {
-            throw noRule(command);
+        switch (command) {
+            case Command.Submit submit -> checkSubmit(caller, submit);
+            case Command.Cancel _ -> caller.requireQuietly("cancel operation", ANY_ADMIN);
+            case Command.Adopt adopt -> checkAdoption(caller, adopt.name(), adopt.cluster());
+            case Command.Assign assign -> checkAdoption(caller, assign.name(), assign.cluster());
+            case Command.Undrain undrain -> caller.require("undrain host " + undrain.host(), FLEET_ADMIN);
+            case Command.Expect expect -> caller.require("add host " + expect.host(), FLEET_ADMIN);
+            case Command.RemoveHost remove -> caller.require("remove host " + remove.host(), FLEET_ADMIN);
+            case Command.Invite invite -> caller.require("merge the fleet of " + invite.host(), FLEET_ADMIN);
+            case Command.MarkCopy _ -> caller.requireMember("mark copy");
+            default -> throw noRule(command);
         }
     }
 

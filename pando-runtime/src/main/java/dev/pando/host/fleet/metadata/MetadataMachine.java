@@ -103,51 +103,45 @@ public final class MetadataMachine
     private boolean dispatch(Command command, GroupChanges groups) {
         HostChanges hosts = new HostChanges(state.hosts());
         OperationChanges operations = new OperationChanges(state, groups);
-        if (command instanceof Command.Fenced fenced) {
-            acceptControllerTerm(fenced.term());
-            return dispatch(fenced.command(), groups);
-        } else if (command instanceof Command.OfLedger change) {
-            state = new LedgerChanges(state, groups).apply(change);
-        } else if (command instanceof Command.TakeOver) {
-            groups.abandon(binding -> binding.token() != Command.Bind.NO_OPERATION);
-        } else if (command instanceof Command.Submit submit) {
-            operations.submit(submit.token(), submit.goal());
-        } else if (command instanceof Command.Advance advance) {
-            operations.advance(advance.token(), advance.progress());
-        } else if (command instanceof Command.Cancel cancel) {
-            return operations.cancel(cancel.operation());
-        } else if (command instanceof Command.Bind binding) {
-            groups.bind(binding);
-        } else if (command instanceof Command.Activate activate) {
-            Command.Bind binding = groups.activate(activate.group());
-            operations.created(binding);
-        } else if (command instanceof Command.Abandon abandon) {
-            groups.abandon(binding -> binding.cluster().equals(abandon.cluster()));
-        } else if (command instanceof Command.Forget forget) {
-            forget(forget, groups, operations);
-        } else if (command instanceof Command.Adopt adopt) {
-            groups.adopt(adopt.name(), adopt.cluster());
-        } else if (command instanceof Command.Report report) {
-            report.replicas().forEach(replica -> groups.report(report.host(), replica));
-        } else if (command instanceof Command.Register register) {
-            register(register, hosts);
-        } else if (command instanceof Command.Expect expect) {
-            hosts.expect(expect.host(), expect.id());
-        } else if (command instanceof Command.Drain drain) {
-            markDrained(drain.token(), hosts);
-        } else if (command instanceof Command.Undrain undrain) {
-            hosts.setDrained(undrain.host(), false);
-            operations.cancelDrainsOf(undrain.host());
-        } else if (command instanceof Command.RemoveHost remove) {
-            groups.abandon(binding -> binding.founder().equals(remove.host()));
-            return removeHost(remove.host());
-        } else if (command instanceof Command.Init init) {
-            setLineage(init.lineage());
-            init.expected().forEach(host -> state.hosts().putIfAbsent(host.address(), host));
-        } else if (command instanceof Command.Dissolve dissolve) {
-            dissolve(dissolve.into(), dissolve.names());
-        } else {
-            absorb(((Command.Absorb) command).dissolved(), groups, operations);
+        switch (command) {
+            case Command.Fenced fenced -> {
+                acceptControllerTerm(fenced.term());
+                return dispatch(fenced.command(), groups);
+            }
+            case Command.OfLedger change -> state = new LedgerChanges(state, groups).apply(change);
+            case Command.TakeOver _ -> groups.abandon(binding -> binding.token() != Command.Bind.NO_OPERATION);
+            case Command.Submit submit -> operations.submit(submit.token(), submit.goal());
+            case Command.Advance advance -> operations.advance(advance.token(), advance.progress());
+            case Command.Cancel cancel -> {
+                return operations.cancel(cancel.operation());
+            }
+            case Command.Bind binding -> groups.bind(binding);
+            case Command.Activate activate -> {
+                Command.Bind binding = groups.activate(activate.group());
+                operations.created(binding);
+            }
+            case Command.Abandon abandon ->
+                groups.abandon(binding -> binding.cluster().equals(abandon.cluster()));
+            case Command.Forget forget -> forget(forget, groups, operations);
+            case Command.Adopt adopt -> groups.adopt(adopt.name(), adopt.cluster());
+            case Command.Report report -> report.replicas().forEach(replica -> groups.report(report.host(), replica));
+            case Command.Register register -> register(register, hosts);
+            case Command.Expect expect -> hosts.expect(expect.host(), expect.id());
+            case Command.Drain drain -> markDrained(drain.token(), hosts);
+            case Command.Undrain undrain -> {
+                hosts.setDrained(undrain.host(), false);
+                operations.cancelDrainsOf(undrain.host());
+            }
+            case Command.RemoveHost remove -> {
+                groups.abandon(binding -> binding.founder().equals(remove.host()));
+                return removeHost(remove.host());
+            }
+            case Command.Init init -> {
+                setLineage(init.lineage());
+                init.expected().forEach(host -> state.hosts().putIfAbsent(host.address(), host));
+            }
+            case Command.Dissolve dissolve -> dissolve(dissolve.into(), dissolve.names());
+            case Command.Absorb absorb -> absorb(absorb.dissolved(), groups, operations);
         }
         return true;
     }
