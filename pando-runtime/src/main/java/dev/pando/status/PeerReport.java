@@ -36,7 +36,7 @@ public final class PeerReport {
 
     /**
      * The index up to which the state machines have processed the log. Absent: the sender has no
-     * state machines, and the packet's applied indexes count.
+     * state machines.
      */
     public static final ReportField<Long> CHECKED_INDEX = declare(explicitNumber("health.checkedIndex"));
 
@@ -59,7 +59,7 @@ public final class PeerReport {
 
     /**
      * The index up to which each halted state machine's entries have taken effect. A state machine that is
-     * left out has applied the checked index. Absent: only the packet's halted index is known.
+     * left out has applied the checked index. Absent: none is halted.
      */
     public static final ReportField<Map<Integer, Long>> APPLIED = declare(byMachine("health.applied.", 256));
 
@@ -176,7 +176,7 @@ public final class PeerReport {
     /** The positions of the witnesses among the packet's at most 3,000 members. Absent: there are none. */
     static final ReportField<BitSet> WITNESSES = declare(bits("witnesses.", 3_000));
 
-    /** How many voters may fail. Absent: the reader estimates that from the packet's members. */
+    /** How many voters may fail. Always present. */
     static final ReportField<Long> SPARE_VOTERS = declare(explicitNumber("spareVoters"));
 
     /** The sender's requests to its leader are queued on a slow link. Absent: they can time out. */
@@ -281,7 +281,7 @@ public final class PeerReport {
             Map<String, Long> all = new LinkedHashMap<>(status.vitals().figures());
             all.putAll(metrics);
             Packet.Vitals vitals = new Packet.Vitals(all, status.vitals().events());
-            return StatusPackets.copy(status, status.canCommit(), vitals);
+            return status.withVitals(vitals);
         }
     }
 }

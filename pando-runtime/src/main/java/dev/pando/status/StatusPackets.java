@@ -6,9 +6,7 @@ import dev.pando.Status;
 import dev.pando.Vitals;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.format.MachineIds;
-import dev.pando.internal.format.MemberState;
 import dev.pando.internal.format.Remedy;
-import dev.pando.internal.format.Roles;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -71,26 +69,6 @@ public final class StatusPackets {
                         .orElse(null),
                 status.obstacle(),
                 vitals(status, requestId != 0, isForwarding, health));
-    }
-
-    /** Returns a copy of a packet in which two fields are replaced. */
-    public static Packet.StatusReply copy(Packet.StatusReply status, boolean canCommit, Packet.Vitals vitals) {
-        return new Packet.StatusReply(
-                status.requestId(),
-                status.cluster(),
-                status.self(),
-                status.term(),
-                status.leader(),
-                status.commitIndex(),
-                status.appliedIndex(),
-                status.lastIndex(),
-                canCommit,
-                status.configurationIndex(),
-                status.level(),
-                status.members(),
-                status.machines(),
-                status.obstacle(),
-                vitals);
     }
 
     private static Packet.Vitals vitals(
@@ -163,24 +141,10 @@ public final class StatusPackets {
                 event.detail());
     }
 
-    /** Returns the spare voters that a packet states, or an estimate if its sender is too old to state them. */
+    /** Returns the spare voters that a packet states. */
     public static int spareVoters(PeerReport report) {
-        if (!report.has(PeerReport.SPARE_VOTERS)) {
-            return report.status().canCommit() ? estimateSpareVoters(members(report)) : 0;
-        }
         long stated = report.get(PeerReport.SPARE_VOTERS);
         return (int) Math.max(0, Math.min(stated, report.status().members().size()));
-    }
-
-    private static int estimateSpareVoters(List<Status.MemberStatus> members) {
-        List<String> states = members.stream()
-                .filter(member -> Roles.isVoter(member.role()))
-                .map(Status.MemberStatus::state)
-                .toList();
-        long acknowledging = states.stream()
-                .filter(state -> MemberState.OK.matches(state) || MemberState.CATCHING_UP.matches(state))
-                .count();
-        return (int) Math.max(0, acknowledging - (states.size() / 2 + 1));
     }
 
     public static Status status(Packet.StatusReply reply) {

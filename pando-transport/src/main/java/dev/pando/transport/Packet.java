@@ -476,20 +476,20 @@ public sealed interface Packet {
 
         /** Returns a copy that answers another request. */
         public StatusReply withRequestId(long id) {
-            return with(id, machines);
+            return with(id, machines, vitals);
         }
 
         /** Returns a copy with another status of the state machines. */
         public StatusReply withMachines(MachinesStatus others) {
-            return with(requestId, others);
+            return with(requestId, others, vitals);
         }
 
         public StatusReply withEvents(List<MemberEvent> events) {
             return with(requestId, machines, new Vitals(vitals.figures(), events));
         }
 
-        private StatusReply with(long id, @Nullable MachinesStatus machinesStatus) {
-            return with(id, machinesStatus, vitals);
+        public StatusReply withVitals(Vitals others) {
+            return with(requestId, machines, others);
         }
 
         private StatusReply with(long id, @Nullable MachinesStatus machinesStatus, Vitals newVitals) {

@@ -68,7 +68,7 @@ final class ReadMutants {
                     RAFT.edit("runtime/context/ElectionTimeouts", "inUse.opened(earlierMs);", "")),
             Mutant.of(
                     "lease-ignores-a-shorter-election-timeout",
-                    "A leader takes a lease for its own election timeout, although an older follower's is shorter.",
+                    "A leader takes a lease for its own election timeout, although a follower's is shorter.",
                     RAFT.edit("runtime/context/ElectionTimeouts", "return shortestMs.get();", "return ownMs;")),
             Mutant.of(
                     "s20-lease-allows-for-no-drift",

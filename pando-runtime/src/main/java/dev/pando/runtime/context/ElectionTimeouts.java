@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
  * <ul>
  *   <li>A follower waits for the longest timeout in use. It then also tolerates the heartbeat interval of any leader.
  *       The longest timeout is stored, so that a restart with a shorter one does not end the wait.
- *   <li>A leader takes leases for the shortest timeout that it has seen, because followers of Pando 0.4 and earlier
- *       wait only for their own.
+ *   <li>A leader takes leases for the shortest timeout that it has seen, because a follower stores a longer one only
+ *       after its next tick, and may restart before that.
  * </ul>
  *
  * <p>Thread-safe, except for {@link #tick}, which runs on the node's loop.

@@ -15,9 +15,7 @@ enum EntryFate {
     NOT_APPLIED,
     APPLIED,
     /** The state machine is halted, but the member cannot rule out that it applied the entry before a restart. */
-    IN_DOUBT,
-    /** The member is halted at an earlier entry, and its release does not report in which state machine. */
-    UNKNOWN;
+    IN_DOUBT;
 
     static EntryFate of(PeerReport report, int machine, long index) {
         Packet.MachinesStatus machines = report.status().machines();
@@ -28,9 +26,6 @@ enum EntryFate {
         if (checkedIndex < index) {
             return NOT_REACHED;
         }
-        if (!report.has(PeerReport.APPLIED)) {
-            return fromHaltedIndex(machines.haltedIndex(), index);
-        }
         // A state machine that is left out is not halted, so it has applied everything that was checked.
         long appliedIndex = report.get(PeerReport.APPLIED).getOrDefault(machine, checkedIndex);
         if (appliedIndex >= index) {
@@ -38,13 +33,5 @@ enum EntryFate {
         }
         long inDoubtIndex = report.get(PeerReport.IN_DOUBT).getOrDefault(machine, 0L);
         return inDoubtIndex >= index ? IN_DOUBT : NOT_APPLIED;
-    }
-
-    /** Decides for a member that is not halted, or whose older release reports only the index of its first halt. */
-    private static EntryFate fromHaltedIndex(long haltedIndex, long index) {
-        if (haltedIndex == HealthReport.NOT_HALTED || haltedIndex > index) {
-            return APPLIED;
-        }
-        return haltedIndex == index ? NOT_APPLIED : UNKNOWN;
     }
 }

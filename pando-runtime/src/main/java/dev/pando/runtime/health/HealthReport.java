@@ -58,11 +58,6 @@ record HealthReport(
      * Returns the index up to which the sender's state machines have processed the log; 0 while one is being rebuilt.
      */
     static long checkedIndexOf(PeerReport report, Packet.MachinesStatus machines) {
-        if (!report.has(PeerReport.CHECKED_INDEX)) { // an older release
-            return machines.haltedIndex() == NOT_HALTED
-                    ? machines.appliedIndex()
-                    : report.status().appliedIndex();
-        }
         // When a halt begins or ends, the field follows only after the state machine has been rebuilt.
         boolean isRebuilding = report.get(PeerReport.HALTED_INDEX) != machines.haltedIndex();
         return isRebuilding ? 0 : report.get(PeerReport.CHECKED_INDEX);

@@ -8,9 +8,7 @@ import dev.pando.internal.format.Postponement;
 import dev.pando.internal.format.Remedy;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
-import dev.pando.status.PeerReport;
 import dev.pando.storage.snapshot.Runs;
-import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -212,9 +210,6 @@ public final class SkipCheck {
             case NOT_REACHED ->
                 "has not reached entry " + target
                         + ", and may still apply it. Retry when that member has caught up, or stop it.";
-            case UNKNOWN ->
-                "is halted earlier, and its version does not report whether it has applied entry " + target
-                        + ". End that halt first.";
             default -> "has passed entry " + target + ". Fix the cause on the halted members, and restart them.";
         };
     }
@@ -234,14 +229,5 @@ public final class SkipCheck {
         return remedy == Remedy.SKIP
                 ? doubt + " To drop the command anyway, use forceSkip() (pando skip --force)."
                 : doubt + " To postpone the deadline anyway, stop that member, and ask another.";
-    }
-
-    /**
-     * Returns whether a halted leader understands a forced skip. An older one needs no force. A leader reports what it
-     * has applied only after it has rebuilt the halted state machine, so a field of a later release counts too.
-     */
-    public static boolean knowsForce(Packet.StatusReply leader) {
-        PeerReport report = PeerReport.of(leader);
-        return report.has(PeerReport.APPLIED) || report.has(PeerReport.REPLACED_INDEX);
     }
 }

@@ -157,8 +157,7 @@ public final class SkipHandler {
                 done.completeExceptionally(new NotDoneException(rejected + "that needs protocol level "
                         + FeatureLevel.DEADLINE_POSTPONEMENT + ". Upgrade all members, or deploy a fix."));
             } else {
-                byte[] payload = SkipCheck.knowsForce(status) ? request : OperatorEntries.forLog(request);
-                PendingCommand<String> command = target.pending(payload);
+                PendingCommand<String> command = target.pending(request);
                 command.whenComplete((result, failure) -> Futures.complete(done, result, failure));
                 session.add(List.of(command));
             }
