@@ -68,9 +68,7 @@ public sealed interface HostPacket extends Packet.OfHost {
             long commitIndex,
             @Nullable MemberId leader,
             List<RosterEntry> roster,
-            long launch) {
-        public static final int MAX_ROSTER = 1_000;
-    }
+            long launch) {}
 
     /**
      * A member in a group's latest configuration.

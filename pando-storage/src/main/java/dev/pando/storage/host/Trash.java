@@ -113,11 +113,6 @@ public final class Trash {
                 .map(item -> item.name().number());
     }
 
-    /** Returns the data directory of a replica in the trash. */
-    public Path pathOf(long number) throws IOException {
-        return locate(item(number).name());
-    }
-
     /** Durably moves a replica to the trash. It must have stopped, and have no live records in the journal. */
     public synchronized TrashEntry add(ReplicaRecord record, String reason, long nowMs) throws StorageException {
         return host.change(() -> {

@@ -25,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.MessageFormatter;
@@ -79,12 +78,6 @@ public final class OfflineHost {
      * @param isInMemory whether the replay and the visitor's changes stay off the disk
      * @throws DataDirectoryInUseException if the host is running
      */
-    public static void forEachReplica(Path path, boolean isInMemory, BiConsumer<String, ReplayedDirectory> visitor)
-            throws IOException {
-        forEachReplica(new FileDisk(), path, isInMemory, (group, replica, isFenced) -> visitor.accept(group, replica));
-    }
-
-    /** Like {@link #forEachReplica(Path, boolean, BiConsumer)}, on the given disk. */
     public static void forEachReplica(Disk disk, Path path, boolean isInMemory, Visitor visitor) throws IOException {
         try (StoppedHost host = isInMemory
                 ? StoppedHost.inMemory(disk, path, DryRunNotices.TO_LOGGER)

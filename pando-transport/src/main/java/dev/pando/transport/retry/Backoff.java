@@ -17,8 +17,6 @@ public final class Backoff {
     /** The upper bound of the next delay, between min and max. */
     private long ceilingNanos;
 
-    private int failures;
-
     /**
      * @param min the ceiling of the first delay; above 0
      * @param max the ceiling of all delays; at least {@code min}
@@ -39,19 +37,12 @@ public final class Backoff {
     public long nextDelayNanos() {
         long ceiling = ceilingNanos;
         ceilingNanos = ceiling > maxNanos / 2 ? maxNanos : 2 * ceiling;
-        failures++;
         long half = ceiling / 2;
         return ceiling - half + random.nextLong(half + 1);
-    }
-
-    /** Returns the number of consecutive failures. */
-    public int failures() {
-        return failures;
     }
 
     /** Resets the delay after a success. */
     public void reset() {
         ceilingNanos = minNanos;
-        failures = 0;
     }
 }

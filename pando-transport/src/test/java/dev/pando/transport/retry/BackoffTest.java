@@ -69,9 +69,7 @@ final class BackoffTest {
         Backoff backoff = new Backoff(MIN, MAX, always(true));
         backoff.nextDelayNanos();
         backoff.nextDelayNanos();
-        assertThat(backoff.failures()).isEqualTo(2);
         backoff.reset();
-        assertThat(backoff.failures()).isZero();
         assertThat(backoff.nextDelayNanos()).isEqualTo(MIN.toNanos());
     }
 

@@ -62,11 +62,7 @@ public sealed interface Request<T> {
     record Inspection(
             HostPacket.ReplicaPage page,
             @Trailing Optional<Map<MemberId, Notice>> notices,
-            @Trailing Optional<Map<MemberId, List<String>>> failures) {
-        public Inspection(HostPacket.ReplicaPage page, Optional<Map<MemberId, Notice>> notices) {
-            this(page, notices, Optional.empty());
-        }
-    }
+            @Trailing Optional<Map<MemberId, List<String>>> failures) {}
 
     /** @param memberState see {@link dev.pando.GroupListing.Replica#memberState} */
     record Notice(String memberState, List<Alarm> alarms) {}
@@ -201,11 +197,7 @@ public sealed interface Request<T> {
             Fleet fleet,
             boolean isCurrent,
             List<GroupRecord> groups,
-            @Trailing Optional<Ledger> ledger) {
-        public Directory(Fleet fleet, boolean isCurrent, List<GroupRecord> groups) {
-            this(fleet, isCurrent, groups, Optional.empty());
-        }
-    }
+            @Trailing Optional<Ledger> ledger) {}
 
     /** An operation, with the steps that the caller does not know yet. */
     record Update(Fleet.Operation operation, Progress progress) {}

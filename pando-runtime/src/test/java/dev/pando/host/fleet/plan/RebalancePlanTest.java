@@ -135,7 +135,7 @@ final class RebalancePlanTest {
                         .cast(
                                 request instanceof Request.Describe
                                         ? standaloneHost(address)
-                                        : new Request.Inspection(page, Optional.of(notices))));
+                                        : new Request.Inspection(page, Optional.of(notices), Optional.empty())));
             }
         };
         return Surveyor.survey(Census.take(host, List.of("a:1"), found -> false).join(), null, Set.of())

@@ -121,9 +121,11 @@ final class FleetFormatTest {
         RecordCodec<Request.Inspection> extended = new RecordCodec<>(Request.Inspection.class);
         HostPacket.ReplicaPage page = new HostPacket.ReplicaPage("a:1", List.of("b:2"), List.of(), true);
 
-        assertThat(released.decode(extended.encode(new Request.Inspection(page, Optional.of(Map.of())))))
+        assertThat(released.decode(
+                        extended.encode(new Request.Inspection(page, Optional.of(Map.of()), Optional.empty()))))
                 .isEqualTo(page);
-        assertThat(extended.decode(released.encode(page))).isEqualTo(new Request.Inspection(page, Optional.empty()));
+        assertThat(extended.decode(released.encode(page)))
+                .isEqualTo(new Request.Inspection(page, Optional.empty(), Optional.empty()));
     }
 
     @Test

@@ -160,7 +160,9 @@ final class ScriptedFleet implements Hosts {
         HostPacket.ReplicaPage page = new HostPacket.ReplicaPage(
                 host, List.of(), Stream.ofNullable(replicas.get(host)).toList(), true);
         return new Request.Inspection(
-                page, Optional.ofNullable(notices.get(host)).map(notice -> Map.of(idOf(host), notice)));
+                page,
+                Optional.ofNullable(notices.get(host)).map(notice -> Map.of(idOf(host), notice)),
+                Optional.empty());
     }
 
     private HostInfo describe(String host) {
