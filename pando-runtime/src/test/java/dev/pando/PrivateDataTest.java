@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The modes of what members, hosts, backups and imports create in a directory that every user may read. */
+/** Members, hosts, backups and imports create only private files, even in a directory that every user may read. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX modes")
 @Tag("real-clock")
 @Tag("extended")

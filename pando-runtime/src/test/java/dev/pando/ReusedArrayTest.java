@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A caller passes one array to many asynchronous calls, and changes it after each. */
+/** Asynchronous calls must use the bytes that they were given, even if the caller changes the array afterwards. */
 @Tag("real-clock")
 @Tag("extended")
 final class ReusedArrayTest {

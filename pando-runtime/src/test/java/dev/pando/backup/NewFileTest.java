@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** {@link NewFile} writes a file under the suffix {@code .part}, and publishes it once it is complete. */
 final class NewFileTest {
     @TempDir
     Path dir;

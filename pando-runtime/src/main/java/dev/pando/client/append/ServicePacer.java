@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Paces the commands of all services, because a client does not know which of them are transactional. The pace applies
- * only if the client may hold a lock, or while the leader is overloaded. Runs on the client's event loop.
+ * Limits a client's service commands in flight with a {@link PacedWindow}, while the client may hold a lock or the
+ * leader is overloaded. It covers all services, as a client cannot tell the transactional ones. Runs on its loop.
  */
 final class ServicePacer {
     private final EventLoop loop;

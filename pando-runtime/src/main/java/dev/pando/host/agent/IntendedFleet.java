@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a running fleet is the one that an empty host's options mean. A fleet invites any empty host at an
+ * Decides whether a running fleet is the one that an empty host should enter. A fleet invites any empty host at an
  * address that it lists, but a new fleet may reuse that address. {@link PeerOverlap} has the rule for a list of peers.
  * Runs on the fleet's loop, as part of {@link Enrolment}.
  *

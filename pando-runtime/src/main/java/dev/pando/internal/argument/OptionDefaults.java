@@ -1,6 +1,6 @@
 package dev.pando.internal.argument;
 
-/** The defaults of those options that a member treats differently once the application has changed them. */
+/** Defaults that a member compares its options with, because it treats a value that the application set differently. */
 public final class OptionDefaults {
     public static final int ELECTION_TIMEOUT_MS = 1_000;
     public static final int MAX_ENTRY_BYTES = 1 << 20;

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Keeps a session's backlog of service commands worth running. While there is a backlog, a periodic <em>sweep</em> does
- * three things:
+ * Sheds load: drops a session's service commands whose callers would not get the result in time. While there is a
+ * backlog, a periodic <em>sweep</em> does three things:
  *
  * <ul>
  *   <li>It fails the unsent commands that the {@link OverloadRule} finds late. That costs no log entry.
@@ -42,7 +42,7 @@ public final class CallShedder<T extends InflightWindow.Item> {
     private long sampleStartNanos;
     private int completedInSample;
 
-    /** The session's sender. */
+    /** The client or member that sends the session's commands to the leader. */
     public interface Sender<T extends InflightWindow.Item> {
         SendQueue<T> unsent();
 
@@ -60,7 +60,7 @@ public final class CallShedder<T extends InflightWindow.Item> {
         this.sender = sender;
     }
 
-    /** Starts the time of a service's command. Called on the caller's thread. */
+    /** Starts the timeout of a service's command. Called on the caller's thread. */
     public void start(InflightWindow.Item command, long timeoutNanos) {
         CallTimes times = command.times();
         if (times != null) {

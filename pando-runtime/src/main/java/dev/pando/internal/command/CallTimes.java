@@ -4,7 +4,7 @@ import dev.pando.transport.Packet.Append.Timeouts;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** When a caller has submitted a service's command, and for how long it waits. Thread-safe. */
+/** Tracks when a service's command was submitted and how long its caller waits, for load shedding. Thread-safe. */
 public final class CallTimes {
     static final long NO_TIMEOUT = Long.MAX_VALUE;
 
@@ -13,7 +13,7 @@ public final class CallTimes {
 
     private long startNanos;
 
-    /** Counts from the start. */
+    /** Measured from {@link #startNanos}. */
     private volatile long timeoutNanos = NO_TIMEOUT;
 
     private volatile boolean isGivenUp;

@@ -4,13 +4,13 @@ import dev.pando.internal.format.RejectionMarks;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which commands of a backlog cannot complete before their callers' timeouts. A sender and the leader each have
- * one for their own queue, and use it on their event loop.
+ * Decides which queued commands are <em>late</em>: they cannot complete before their callers' timeouts. A sender and
+ * the leader each have one for their own queue, and apply it on their event loop in periodic <em>sweeps</em>.
  *
- * <p>The duration of a handler is not known before it runs, so a prediction alone could reject calls that would have
- * succeeded. A call is therefore judged only once commands have really waited for most of its timeout. After a
- * rejection, the queue is kept well below that timeout, so that the admitted calls do not complete at the last moment.
- * That state ends after a few timeouts, and then needs new proof, because its own rejections prove nothing.
+ * <p>A handler's duration is unknown before it runs, so a prediction alone could reject calls that would succeed. The
+ * rule therefore needs <em>proof</em>: some command has really waited for most of the call's timeout. A rejection with
+ * proof starts an <em>overload</em>, which keeps the queue well below that timeout, so that admitted calls do not
+ * complete at the last moment. An overload expires after a few timeouts, because its own rejections prove nothing.
  */
 public final class OverloadRule {
     /** How often a backlog is examined. This interval also slows callers that retry a rejection immediately. */
@@ -34,7 +34,7 @@ public final class OverloadRule {
 
     private static final long MIN_OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** For how many timeouts one proof counts. */
+    /** An overload ends if its last proof is older than this many timeouts. */
     private static final int PROOF_TIMEOUTS = 5;
 
     private static final int MIN_SAMPLES = 3;
@@ -48,7 +48,7 @@ public final class OverloadRule {
     /** The time that one command takes; 0 while that is unknown. */
     private double commandNanos;
 
-    /** The longest timeout that the current overload has defeated; 0 if there is no overload. */
+    /** The longest timeout that the backlog is proven to be too long for; 0 if there is no overload. */
     private long defeatedTimeoutNanos;
 
     private long provenNanos;

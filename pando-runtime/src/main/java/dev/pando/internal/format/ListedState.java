@@ -2,7 +2,7 @@ package dev.pando.internal.format;
 
 import java.util.Locale;
 
-/** The state of a replica in a group's listing. The released accessor returns its label. */
+/** The state of a replica in a group's listing. The public API exposes it as a string, its {@link #label}. */
 public enum ListedState {
     STARTING,
     RUNNING,
@@ -14,7 +14,7 @@ public enum ListedState {
 
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-    /** Returns the name that the status and the packets have. */
+    /** Returns the name that appears in a status and on the wire. */
     public String label() {
         return label;
     }

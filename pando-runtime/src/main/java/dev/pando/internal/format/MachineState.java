@@ -2,7 +2,7 @@ package dev.pando.internal.format;
 
 import java.util.Locale;
 
-/** The state of a state machine in a status. The released accessor returns its label. */
+/** The state of a state machine in a status. The public API exposes it as a string, its {@link #label}. */
 public enum MachineState {
     RUNNING,
     /** Not every member has registered it. */
@@ -12,7 +12,7 @@ public enum MachineState {
 
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-    /** Returns the name that the status and the packets have. */
+    /** Returns the name that appears in a status and on the wire. */
     public String label() {
         return label;
     }

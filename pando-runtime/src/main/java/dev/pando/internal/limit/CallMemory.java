@@ -36,7 +36,7 @@ public final class CallMemory {
         stateBytes.addAndGet(bytes);
     }
 
-    /** Returns two thirds of the heap that the state leaves. */
+    /** Returns the budget: two thirds of the heap that the state leaves free, but at least a sixteenth of the heap. */
     private long limitBytes() {
         return Math.max(heapBytes / 16, (heapBytes - stateBytes.get()) / 3 * 2);
     }

@@ -5,9 +5,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A softly reachable block of memory, which exists while large calls run. The JVM frees such a block before it throws
- * an {@link OutOfMemoryError}. A freed block in a heap that is still mostly full therefore proves that the heap is
- * exhausted, and gives all threads the space to continue until those calls have failed. Thread-safe.
+ * Detects an exhausted heap before an {@link OutOfMemoryError}, by holding a softly reachable block while large calls
+ * run. The JVM frees such a block before it throws. If the heap is still mostly full then, the large calls fail, and
+ * the freed space lets all threads continue until they have. Thread-safe.
  */
 final class HeapReserve {
     private static final long MAX_BYTES = 128 << 20;

@@ -1,9 +1,9 @@
 package dev.pando.internal.limit;
 
 /**
- * Decides the order of a queue whose callers leave without having stated a timeout. In arrival order, each call would
- * start just before its caller leaves, and none would succeed. While callers are leaving, the newest calls therefore go
- * first, after those that have outwaited the callers that left. Not thread-safe.
+ * Orders a queue whose callers give up (<em>leave</em>) without a stated timeout. In arrival order, each call would
+ * start just before its caller leaves, and none would succeed. While callers leave, the newest calls therefore go
+ * first. Only a call that has waited much longer than the last one that left precedes them. Not thread-safe.
  */
 public final class LeavingCallers {
 
@@ -20,7 +20,7 @@ public final class LeavingCallers {
         leftAtNanos = nowNanos;
     }
 
-    /** Returns whether the last caller left more recently than it had waited. */
+    /** Returns whether a caller left recently. A caller that waited for 2 s counts for 2 s after it left. */
     public boolean areLeaving(long nowNanos) {
         return leftAfterNanos > 0 && nowNanos - leftAtNanos <= leftAfterNanos;
     }

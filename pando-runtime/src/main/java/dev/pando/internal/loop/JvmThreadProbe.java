@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Observes a real thread. Thread-safe. */
 final class JvmThreadProbe implements ThreadProbe {
-    /** A thread uses a CPU if it runs for at least the elapsed time divided by this. One that polls runs for less. */
+    /** A thread counts as busy if it ran for at least 1/25 of the elapsed time. A thread that polls runs for less. */
     private static final int BUSY_DIVISOR = 25;
 
     private static final long UNKNOWN = -1;

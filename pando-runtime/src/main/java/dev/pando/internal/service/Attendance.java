@@ -3,8 +3,8 @@ package dev.pando.internal.service;
 import java.util.Map;
 
 /**
- * What the leader knows of the members' processes at one moment. It is not replicated, and may be wrong, so only
- * progress may depend on it. Immutable.
+ * The leader's view of which members are alive at one moment. It is not replicated and may be wrong, so only liveness
+ * may depend on it, never safety. Immutable.
  *
  * @param members the presence of each member, including the leader, by its advertised address
  */

@@ -1,8 +1,8 @@
 package dev.pando.internal.service;
 
 /**
- * Application code that a leader runs outside its batches, such as the deliveries of an outbox. It consists of steps
- * that may block, and a later batch records what they have done. Any thread may call the methods other than {@link #run}.
+ * Application code that a leader runs beside its batches of commands, such as an outbox's deliveries. Its steps may
+ * block, and a later batch records their results in the log. Any thread may call the methods other than {@link #run}.
  */
 public interface SideTask extends Runnable {
     /** Lets the running step end, and starts no further one. */

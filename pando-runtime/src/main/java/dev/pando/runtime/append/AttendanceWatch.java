@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the leader's {@link Attendance} to its batches, and notices when it differs from the one that a batch has
- * used. A leader whose state machines never use it gets no further batches. Runs on the node's loop.
+ * Gives the leader's {@link Attendance} to each batch of commands that it evaluates, and reports when the attendance
+ * differs from the one last used. If no state machine uses it, no change is reported. Runs on the node's loop.
  */
 final class AttendanceWatch {
     private final NodeContext node;

@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 
-/** Applies the {@link OverloadRule} to the commands that wait on the leader. Runs on the node's loop. */
+/** Marks the leader's queued commands that the {@link OverloadRule} finds late. Runs on the node's loop. */
 final class BacklogSweep {
     private final OverloadRule rule = new OverloadRule();
 

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Delays a leadership transfer until the leader's side tasks have ended and their results are in the log. The next
- * leader then neither overlaps nor repeats a delivery. The wait is limited, because a delivery may hang. Runs on the
- * node's loop.
+ * Delays a leadership transfer until the leader's <em>side tasks</em>, such as an outbox's deliveries, have ended and
+ * their results are in the log. The next leader then neither overlaps nor repeats a delivery. The wait is limited,
+ * because a delivery may hang. Runs on the node's loop.
  */
 final class TransferGate {
     private final EffectSource source;

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member knows about its {@link InitialData} when it starts. The file declares where the cluster's data comes
- * from, so the member neither resumes nor joins a cluster whose {@linkplain ClusterOrigins record} contradicts it.
+ * Checks a cluster against the file from which it should have started, the member's {@link InitialData}. The member
+ * neither resumes nor joins a cluster whose {@linkplain ClusterOrigins id} shows that it started from something else.
  *
  * @param content null if this member lacks a valid file
  * @param isUsed whether the {@link UsedFiles record beside the file} shows that a cluster has started from it

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a running cluster is the one that a list of peers means. One common address does not show that,
+ * Decides whether a running cluster is the one that a list of peers refers to. One common address is not enough,
  * because the list of a new cluster may reuse an address of an old one.
  *
  * @param peers the list of an empty member or host
@@ -51,8 +51,8 @@ public record PeerOverlap(List<String> peers, String address) {
     }
 
     /**
-     * Returns whether a cluster has one member, and began without this list, as a trial does. No start has then checked
-     * that the other peers are empty, and one of them may have the data that the list means.
+     * Returns whether a cluster may be a trial: it has one member, and started empty without this list. No start has
+     * then checked that the other peers are empty, and one of them may hold the real data.
      */
     boolean mayBeTrial(Packet.StatusReply status) {
         return status.members().size() == 1

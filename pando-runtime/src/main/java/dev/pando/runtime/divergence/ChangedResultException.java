@@ -2,7 +2,7 @@ package dev.pando.runtime.divergence;
 
 import java.nio.file.Path;
 
-/** Thrown when a replay gives another result than the member has recorded. The message names the remedies. */
+/** Thrown when a replayed command returns a result that differs from the recorded one. The message names remedies. */
 public final class ChangedResultException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

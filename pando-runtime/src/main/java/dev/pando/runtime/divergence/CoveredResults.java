@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * The recorded results of the commands that an instance's snapshot covers. The log may keep those commands through any
- * number of restarts, and a member that joins applies them. Each run therefore passes their results on. Immutable.
+ * The recorded result checksums of the commands that a state machine's snapshot covers. A joining member may still
+ * apply those commands from the log, so {@link ResultRecorder} carries the checksums across restarts. Immutable.
  *
  * @param report the checkpoints of those commands, with the sums of the run that recorded them
  * @param origin that run's sums at the snapshot, which the instance's sums continue

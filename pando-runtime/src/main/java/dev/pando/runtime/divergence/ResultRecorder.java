@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a replay from changing the results of one state machine. It stores the {@link ResultChecksums} after each
- * batch, before any caller receives a result. The member's next run compares its replay with them, by the rules for
- * another member's results.
+ * Detects that a replay after a restart changes one state machine's results, as a new release of the application may.
+ * It stores the {@link ResultChecksums} after each batch, before any caller receives a result. The member's next run
+ * compares its replay with them, as it would with another member's results.
  *
- * <p>A recorder outlasts the state machine's instances. A failure of its file only loses evidence, so the member
- * continues. Runs on the state machine loop.
+ * <p>A recorder outlives each <em>instance</em>, the state machine object that is rebuilt from a snapshot. A failure of
+ * its file only loses evidence, so the member continues. Runs on the state machine loop.
  */
 public final class ResultRecorder {
     /** With more members in the process, open files would use up a host's descriptors, whose eviction needs an fsync. */
@@ -272,7 +272,6 @@ public final class ResultRecorder {
         return resources.identity().cluster().toString();
     }
 
-    /** The state machine's name. */
     String machine() {
         return machine;
     }

@@ -82,7 +82,7 @@ public final class ClosingSnapshot {
         return done;
     }
 
-    /** Precedes the transfer of leadership, because members that all close would lose their quorum during it. */
+    /** Waits for the confirmation before the transfer, during which members that all close would lose their quorum. */
     private void awaitConfirmation(StateMachineRunner runner, CompletableFuture<Void> done) {
         long waitedNanos = elapsedNanos();
         if (!node.isStopped() && waitedNanos < CATCH_UP_NANOS && awaitsConfirmation(runner)) {

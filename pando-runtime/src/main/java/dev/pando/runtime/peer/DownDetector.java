@@ -3,7 +3,7 @@ package dev.pando.runtime.peer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides from the attempts to connect to a member whether its process has ended. Suspecting a live leader costs only
+ * Decides from failed connection attempts whether a member's process has ended. Wrongly suspecting a leader costs only
  * a pre-vote, but this verdict takes a lock from its holder, so it needs more evidence. Runs on the node's loop.
  */
 final class DownDetector {

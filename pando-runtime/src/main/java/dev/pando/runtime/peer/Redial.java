@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * How often a member dials a peer that it has lost, and so how long an empty member must listen to learn that a cluster
- * still lists its address. Stateless.
+ * Defines the back-off for redialling a lost peer. It also derives how long an empty member must listen before it
+ * bootstraps, to notice a running cluster that still lists its address. Stateless.
  */
 public final class Redial {
     /**

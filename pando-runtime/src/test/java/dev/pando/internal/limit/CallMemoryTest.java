@@ -8,6 +8,10 @@ import dev.pando.OverloadedException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Uses a heap of 15 MiB. {@code reserve.free()} stands for the JVM clearing the {@link HeapReserve}, which means
+ * exhaustion only if less than a third of the heap is free.
+ */
 final class CallMemoryTest {
     private static final long MIB = 1 << 20;
 

@@ -21,10 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The public start methods, at an address that a member of another cluster dials as soon as it is bound. */
+/**
+ * An empty member must not create a cluster at an address that a running cluster still dials. In these tests, the
+ * member at b:1 dials as soon as the port is bound.
+ */
 @Tag("real-clock")
 final class AddressWatchTest {
-    private static final Hello OF_MEMBER = new Hello(
+    private static final Hello HELLO_FROM_B = new Hello(
             1, 2, new ClusterId(1, 2), new MemberId(3, 4), new MemberId(5, 6), 1, 1_000, 7, "b:1", Descent.NONE);
 
     @TempDir
@@ -66,7 +69,7 @@ final class AddressWatchTest {
 
         @Override
         public Listening listen(String address, Acceptor acceptor) throws IOException {
-            assertThat(acceptor.greet(OF_MEMBER)).isInstanceOf(Verdict.Refusal.class);
+            assertThat(acceptor.greet(HELLO_FROM_B)).isInstanceOf(Verdict.Refusal.class);
             return rest.listen(address, acceptor);
         }
 

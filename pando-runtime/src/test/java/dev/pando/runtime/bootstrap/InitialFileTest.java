@@ -12,6 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A cluster <i>contradicts</i> an {@link InitialFile} if its id shows that it started from something else. That part of
+ * the id is its <i>record</i>: see {@link ClusterOrigins}. The id {@code RANDOM} has no record.
+ */
 final class InitialFileTest {
     private static final ClusterId RANDOM = new ClusterId(0x1122334455667788L, 9);
     private static final ClusterId SOURCE = new ClusterId(1, 2);
@@ -21,10 +25,10 @@ final class InitialFileTest {
     private static final ClusterId FROM_OTHER = ClusterOrigins.restored(RANDOM, new ClusterId(3, 4), INDEX);
 
     private final InitialFile file = backupOf(SOURCE);
-    private final InitialFile missing = new InitialFile(Path.of("file"), null, false);
+    private final InitialFile missing = new InitialFile(Path.of("file"), /* content= */ null, /* isUsed= */ false);
 
     private static InitialFile backupOf(ClusterId cluster) {
-        return new InitialFile(Path.of("file"), new Content(cluster, INDEX, "fingerprint"), false);
+        return new InitialFile(Path.of("file"), new Content(cluster, INDEX, "fingerprint"), /* isUsed= */ false);
     }
 
     private static Descent recoveredFrom(ClusterId predecessor) {

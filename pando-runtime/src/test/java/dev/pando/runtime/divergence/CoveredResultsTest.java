@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Joins the checksums of two runs whose results have different fields: a and b in the first, c and b in the second.
+ * Each checkpoint's array has one running sum for each key of its report, in the order of the keys.
+ */
 final class CoveredResultsTest {
     private static final long SHAPE = 0;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** A <i>rejection</i> is a connection attempt that fails quickly, as it does if no process listens. */
 final class DownDetectorTest {
     private static final long TERM = 4;
 

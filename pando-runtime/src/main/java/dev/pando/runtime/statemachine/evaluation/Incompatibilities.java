@@ -7,7 +7,7 @@ import dev.pando.runtime.statemachine.lifecycle.HostedMachines;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the transactional services why this release does not fit their state. */
+/** Finds a transactional service whose stored state the running release of the application cannot handle. */
 public final class Incompatibilities {
     private Incompatibilities() {}
 

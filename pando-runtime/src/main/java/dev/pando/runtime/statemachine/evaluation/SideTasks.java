@@ -4,7 +4,7 @@ import dev.pando.internal.service.SideTask;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The {@link SideTask}s of this member's leadership. Thread-safe. */
+/** Tracks the leader's {@link SideTask}s, to end them before a transfer or after the leadership ends. Thread-safe. */
 final class SideTasks {
     private final List<SideTask> tasks = new ArrayList<>();
     private boolean isWindingDown;

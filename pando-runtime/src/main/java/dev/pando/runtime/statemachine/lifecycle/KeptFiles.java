@@ -59,7 +59,7 @@ final class KeptFiles {
         return entries.isEmpty() ? NO_TERM : entries.get(0).term();
     }
 
-    /** Closes an instance, and leaves its directory. After a failure, the directory has no valid record. */
+    /** Closes an instance, and keeps its directory. If this fails, the directory has no valid {@link CleanStop}. */
     void keep(HostedMachine<?, ?> machine, CleanStop stop) throws Exception {
         machine.closeInstance();
         if (machine.corruption() == null) { // a store may notice an edit of its files only as it closes

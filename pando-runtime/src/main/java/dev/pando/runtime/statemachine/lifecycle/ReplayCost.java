@@ -13,7 +13,7 @@ public final class ReplayCost {
     /** One second for each 50 MB that a checkpoint copies, which keeps checkpoints a fraction of the work. */
     private static final long NANOS_PER_COPIED_BYTE = 20;
 
-    /** What an entry that should never be replayed counts for. It exceeds the limit for a checkpoint of 4 TB. */
+    /** The cost added to force a checkpoint. It exceeds the threshold even for a checkpoint of 4 TB. */
     private static final long REQUEST_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private long nanos;

@@ -181,7 +181,7 @@ public final class AbandonedRuns {
         loops.cancellations().schedule(SAMPLE_NANOS, this::sample);
     }
 
-    /** The preference begins only here, because a transfer of the leadership would discard the failed call's effect. */
+    /** Only this sets {@link #prefersAnotherLeader}: an earlier transfer would discard the failed call's effect. */
     private void sample() {
         isSampling = false;
         runs.removeIf(run -> !run.thread.isAlive());

@@ -5,7 +5,7 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.service.AbandonableRun;
 
 /**
- * A handler's run, and where it runs. Immutable.
+ * A handler's run with its event loop and timeout, which {@link AbandonedRuns} needs to stop it. Immutable.
  *
  * @param machine the name of the service
  * @param callNumber the run's call in {@code calls}

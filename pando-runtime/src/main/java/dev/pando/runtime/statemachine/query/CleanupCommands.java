@@ -35,7 +35,6 @@ public final class CleanupCommands {
         this.halts = halts;
     }
 
-    /** Sets what submits the commands of abandoned queries. */
     public void submitThrough(CleanupSubmitter local) {
         submitter = local;
     }

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a member that cannot reproduce an effect copies the leader's snapshot. It does so at once the first
- * time. If it disagrees with a new effect of the same leader, the cause remains, so it backs off and stays unready. A
- * new leader may run other code, and so ends the back-off. Runs on the state machine loop.
+ * Decides when a member copies the leader's snapshot because it cannot reproduce an <em>effect</em>, the logged outcome
+ * of a command that the leader ran. The first copy is immediate. After another mismatch in the same term, it backs off
+ * and stays unready. A new leader may run other code, which ends the back-off. Runs on the state machine loop.
  */
 public final class MismatchRepair {
     /** How long reads wait for a repair without a back-off, before they fail with the halt. */

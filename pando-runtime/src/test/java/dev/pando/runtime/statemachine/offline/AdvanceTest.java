@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * A restored cluster continues at a term and an index that equal the time in microseconds: see {@link Advance}. Unless
+ * a test says otherwise, the restored log ends at index 500 in term 7. Data that is ahead of the clock skips a billion
+ * indexes or terms.
+ */
 final class AdvanceTest {
     private static final long NOW_MS = 1_800_000_000_000L;
 
@@ -17,7 +22,7 @@ final class AdvanceTest {
 
     @Test
     void lastEntryReplacesAClockThatIsBehind() {
-        assertThat(new Advance(0, 5).lastSkipped(500, 7, NOW_MS)).isEqualTo(NOW_MS * 1_000);
+        assertThat(new Advance(0, /* nowMs= */ 5).lastSkipped(500, 7, NOW_MS)).isEqualTo(NOW_MS * 1_000);
     }
 
     @Test
@@ -74,6 +79,7 @@ final class AdvanceTest {
 
     @Test
     void requestIsALowerBound() {
-        assertThat(new Advance(1_000_000, 1).lastSkipped(500, 7, 1)).isEqualTo(1_000_500);
+        assertThat(new Advance(/* minIndexes= */ 1_000_000, /* nowMs= */ 1).lastSkipped(500, 7, 1))
+                .isEqualTo(1_000_500);
     }
 }
