@@ -5,8 +5,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.core.env.Environment;
 
 /**
- * Rejects a time without a unit. Spring reads it as milliseconds, so a lease or a retention that was meant in seconds
- * would end a thousand times too early. Stateless.
+ * Rejects a duration property without a unit. Spring reads it as milliseconds, so a lease or a retention that was meant
+ * in seconds would end a thousand times too early. Stateless.
  */
 final class TimeProperties {
     private TimeProperties() {}
