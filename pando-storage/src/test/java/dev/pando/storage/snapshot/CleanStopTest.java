@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class CleanStopTest {
+    private static final int NO_FAILURE = -1;
     private static final CleanStop STOP = new CleanStop("cluster", 3, 9, 2, 7, "code");
 
     private final Disk disk = new FileDisk();
@@ -27,7 +28,7 @@ final class CleanStopTest {
     @TempDir
     Path dir;
 
-    /** Lists the steps that change the disk, and fails one of them. */
+    /** Lists the steps that change the disk, and fails the one with the number {@code failing}, counted from 0. */
     private final class Steps extends ForwardingDisk {
         final List<String> done = new ArrayList<>();
         private final int failing;
@@ -83,7 +84,7 @@ final class CleanStopTest {
 
     @Test
     void recordFollowsTheDurableFilesAndIsDurablyDeletedWhenTaken() throws IOException {
-        Steps steps = new Steps(-1);
+        Steps steps = new Steps(NO_FAILURE);
 
         STOP.writeTo(steps, dir);
 
@@ -114,7 +115,7 @@ final class CleanStopTest {
 
         for (int length = 0; length < whole.length; length++) {
             Files.write(dir.resolve(CleanStop.FILE_NAME), Arrays.copyOf(whole, length));
-            assertThat(CleanStop.takeFrom(new Steps(-1), dir)).isNull();
+            assertThat(CleanStop.takeFrom(new Steps(NO_FAILURE), dir)).isNull();
         }
     }
 
