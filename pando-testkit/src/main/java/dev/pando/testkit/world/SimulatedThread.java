@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of a {@link SimulatedLoop}. All of them share one real thread, on whose stack a blocked task stays while
- * the others run. A task that never returns must leave that stack, and so its thread only pretends to go on.
+ * The thread of a {@link SimulatedLoop}. All loops share one real thread, so a blocked task stays on its stack while
+ * other tasks run. A task that never returns is simulated with {@link #keepRunning}, which unwinds that stack.
  */
 public final class SimulatedThread implements ThreadProbe {
     private static final ThreadLocal<@Nullable SimulatedThread> CURRENT = new ThreadLocal<>();

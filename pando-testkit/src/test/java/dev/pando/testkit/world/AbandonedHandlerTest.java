@@ -18,6 +18,7 @@ final class AbandonedHandlerTest extends EvaluationScenario {
 
     private final List<SimulatedThread> threads = new ArrayList<>();
 
+    /** Acts as a handler that ignores its interrupt until the leader abandons it, and whose thread then stays alive. */
     private void neverReturn(boolean usesCpu) {
         SimulatedThread thread = SimulatedThread.current();
         threads.add(thread);

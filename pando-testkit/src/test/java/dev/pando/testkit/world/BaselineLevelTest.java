@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A leader raises the log of an earlier release to the baseline before it accepts a write. */
+/**
+ * A log of an earlier release has an old {@link ProtocolLevel}. The leader raises that level to {@link
+ * ProtocolLevel#BASELINE} before it accepts a write.
+ */
 final class BaselineLevelTest {
     private final SimulatedCluster cluster = new SimulatedCluster(/* seed= */ 1);
 

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member does not serve a state that comes from applying old commands with other results than they had. */
+/**
+ * A member must not serve if a new release replays old commands with different results. See {@link ReleasesScenario}
+ * for the sums: each payment adds 110 in the old release, and 125 in the new one.
+ */
 final class ChangedReplayTest extends ReleasesScenario {
     private static final MachineType<String, String> TEXT = new MachineType<>("text", Codec.strings(), Codec.strings());
 

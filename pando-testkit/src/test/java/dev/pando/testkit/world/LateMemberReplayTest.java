@@ -13,7 +13,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A member that joins later applies old commands with the new release, and must not keep other results. */
+/**
+ * A member that joins after an upgrade applies old commands with the new release. It must end up with the results of
+ * the old release. A payment adds 110 at the old prices, and 125 at the new ones.
+ */
 final class LateMemberReplayTest extends ReleasesScenario {
     private final UnaryOperator<RaftOptions> oldPrices = withPrice(110);
     private final UnaryOperator<RaftOptions> newPrices = withPrice(125);

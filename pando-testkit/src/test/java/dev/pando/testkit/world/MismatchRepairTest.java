@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs members that cannot reproduce some effects of their leader. */
+/**
+ * Checks the repair of a member that cannot reproduce an <i>effect</i>, the logged outcome of a command that the leader
+ * ran. After {@code disagreeOn(host)}, the commands "different" and "different2" cause such a mismatch there.
+ */
 @Tag("extended")
 final class MismatchRepairTest extends EvaluationScenario {
     private void disagreeOn(SimulatedMachine host) {

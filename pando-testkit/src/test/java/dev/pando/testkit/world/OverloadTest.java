@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A service that completes 20 commands a second gets more than that. */
+/** Overloads a service that completes 20 commands a second, and checks which calls are rejected. */
 @Tag("extended")
 final class OverloadTest extends EvaluationScenario {
     private static final long SESSION_TTL_MS = 900_000;
@@ -27,6 +27,7 @@ final class OverloadTest extends EvaluationScenario {
     private final List<Call> calls = new ArrayList<>();
     private final List<ThreadlessClient> clients = new ArrayList<>();
 
+    /** Where the calls are submitted: on a member, or through one or many clients. */
     enum Route {
         LEADER,
         FOLLOWER,
@@ -101,12 +102,12 @@ final class OverloadTest extends EvaluationScenario {
     void excessFailsQuicklyAndTheRestSucceeds(Route kind) {
         var route = open(kind);
 
-        List<Call> late = offer(200, () -> call(route, "work", TIMEOUT_MS));
+        List<Call> steadyState = offer(/* perSecond= */ 200, () -> call(route, "work", TIMEOUT_MS));
 
-        assertThat(late.stream().filter(call -> call.hasSucceededWithin(TIMEOUT_MS)))
-                .hasSizeGreaterThan(80);
-        assertThat(late).allSatisfy(call -> assertThat(call.tookMs).isBetween(0L, TIMEOUT_MS));
-        List<Call> failed = late.stream().filter(call -> call.failure != null).toList();
+        assertThat(steadyState.stream().filter(call -> call.hasSucceededWithin(TIMEOUT_MS)))
+                .hasSizeGreaterThan(80); // of the 100 that fit into five seconds
+        assertThat(steadyState).allSatisfy(call -> assertThat(call.tookMs).isBetween(0L, TIMEOUT_MS));
+        List<Call> failed = steadyState.stream().filter(call -> call.failure != null).toList();
         assertThat(failed).allSatisfy(call -> assertThat(call.failure).isInstanceOf(NotDoneException.class));
         assertThat(failed.stream().mapToLong(call -> call.tookMs).average().orElseThrow())
                 .isLessThan(TIMEOUT_MS / 5.0);
@@ -124,7 +125,7 @@ final class OverloadTest extends EvaluationScenario {
             cluster.schedule(second * 1_000L, () -> waiting.add(call(route, "important", 30_000)));
         }
 
-        offer(200, () -> call(route, "work", TIMEOUT_MS));
+        offer(/* perSecond= */ 200, () -> call(route, "work", TIMEOUT_MS));
 
         assertThat(waiting).hasSize(10).allMatch(call -> call.hasSucceededWithin(30_000));
     }
@@ -231,14 +232,14 @@ final class OverloadTest extends EvaluationScenario {
             staying.get(0).timed.allowReordering();
         });
 
-        List<Call> late = offer(100, () -> {
+        List<Call> steadyState = offer(/* perSecond= */ 100, () -> {
             Call call = call(route, "work", 30_000);
             call.timed.allowReordering();
             cluster.schedule(TIMEOUT_MS, call.timed::giveUp);
         });
 
-        assertThat(late.stream().filter(call -> call.hasSucceededWithin(TIMEOUT_MS)))
-                .hasSizeGreaterThan(80);
+        assertThat(steadyState.stream().filter(call -> call.hasSucceededWithin(TIMEOUT_MS)))
+                .hasSizeGreaterThan(80); // of the 100 that fit into five seconds
         assertThat(staying.get(0).hasSucceededWithin(3 * TIMEOUT_MS)).isTrue();
     }
 }

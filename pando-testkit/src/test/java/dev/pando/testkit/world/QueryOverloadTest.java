@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The order of the queries that wait while all workers are busy, which they are for the first second. */
+/** Checks the order in which queued queries run. Slow queries occupy all workers for the first second. */
 final class QueryOverloadTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("echo", Codec.strings(), Codec.strings());
     private static final QueryType<String, String> ECHO = new QueryType<>(Codec.strings(), Codec.strings());
@@ -72,6 +72,7 @@ final class QueryOverloadTest {
         }
     }
 
+    /** Schedules a query whose caller cancels it after {@code waitMs}. */
     private void leave(long arrivalMs, long waitMs) {
         cluster.schedule(arrivalMs, () -> {
             CompletableFuture<String> read = read("gone");

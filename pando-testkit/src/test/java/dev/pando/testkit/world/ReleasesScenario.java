@@ -62,6 +62,7 @@ abstract class ReleasesScenario {
         return cluster.grow(members, oldRelease);
     }
 
+    /** Submits the amount 100, which adds 110 in the old release and 125 in the new one. Returns the new sum. */
     long pay(SimulatedMachine via) {
         return cluster.await(SumMachine.on(via).submitAsync(100L));
     }
@@ -85,6 +86,7 @@ abstract class ReleasesScenario {
         cluster.runFor(10_000);
     }
 
+    /** Asserts that each member is ready, has no alarm, and reads this sum. */
     void assertServe(List<SimulatedMachine> machines, long sum) {
         for (SimulatedMachine machine : machines) {
             assertThat(member(machine).readiness().reason()).isEmpty();

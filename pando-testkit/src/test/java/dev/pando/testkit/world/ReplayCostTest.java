@@ -18,6 +18,7 @@ final class ReplayCostTest extends EvaluationScenario {
         return member(host).status().vitals().storage().snapshotIndex();
     }
 
+    /** Submits one command for each given second, which is how long the third member takes to apply it. */
     private void applySlowly(int seconds) {
         for (int i = 0; i < seconds; i++) {
             cluster.await(submit(leader, "a"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class SoleVoterCorruptionTest {
     private static final String PAYLOAD = "the last acknowledged write";
 
-    private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+    private final SimulatedCluster cluster = SimulatedCluster.of(1, /* seed= */ 1);
     private final SimulatedMachine voter = cluster.leader();
 
     private void corruptLastWrite() throws IOException {
