@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The sorted texts in which a store keeps an {@link Agenda}, as one handler or query sees them. Each value is JSON. */
+/** The sorted key-value rows that store an {@link Agenda}, as one handler or query sees them. Values are JSON. */
 public interface AgendaRows {
     /** A list ends early once its values have this many characters. */
     int MAX_LISTED_CHARS = 4 << 20;
@@ -14,7 +14,7 @@ public interface AgendaRows {
 
     void put(String key, String json);
 
-    /** Like {@link #put}, for a small row of the leader's own. A job or a delivery may be what frees space. */
+    /** Like {@link #put}, but ignores a full store. Jobs and deliveries need it, since they may be what frees space. */
     default void putEvenIfFull(String key, String json) {
         put(key, json);
     }

@@ -172,7 +172,7 @@ public final class StoredAgenda implements Agenda {
         return rows.get(due.position) != null;
     }
 
-    /** No key has a control character. */
+    /** Returns the inclusive lower bound of the keys after one key. No stored key has a control character. */
     static String after(String key) {
         return key + '\1';
     }

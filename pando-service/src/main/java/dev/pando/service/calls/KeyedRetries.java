@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a rejected retry the first outcome of its command, by a {@link KeyLookup}. Immutable. */
+/** Handles a rejected retry of a keyed command: a {@link KeyLookup} finds any earlier outcome. Immutable. */
 record KeyedRetries(ServiceDefinition service, Queries<Query<?>, EncodedOutcome> queries) {
     /**
      * Returns the first outcome of a command whose blocking call has failed, or throws.

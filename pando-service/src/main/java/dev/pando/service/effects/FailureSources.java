@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Lets several sources share one kind of failure in the status. That failure ends only when all of them have recovered.
- * Used on the state machine thread.
+ * Combines the failures of several sources, such as outboxes, into the one failure of their kind that the member's
+ * status shows. That failure ends only when all sources have recovered. Used on the state machine thread.
  */
 public final class FailureSources {
     private static final int MAX_OTHERS = 10;

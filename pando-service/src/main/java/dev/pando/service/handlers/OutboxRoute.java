@@ -15,7 +15,7 @@ public record OutboxRoute<M>(
         boolean isStrictlyOrdered,
         RowJson<M> json,
         Outbox.NumberedDelivery<M> delivery) {
-    /** A message with a field that this release lacks waits, because that field may have been renamed. */
+    /** Decodes and delivers a message. It throws if this release lacks a field, which may have been renamed. */
     public void deliver(StoredOutboxes.Waiting message) throws Exception {
         RowJson.Decoded<M> decoded = json.decodeMessage(message.json().getBytes(UTF_8));
         Set<String> unknown = json.unexplainedFieldsOf(decoded);

@@ -9,7 +9,7 @@ import java.time.ZonedDateTime;
 
 /** The times at which a repeating job runs, in milliseconds since the epoch. Immutable. */
 public sealed interface Recurrence {
-    /** Returns what a job stores when it runs at a time, or is first declared then. */
+    /** Returns the <i>mark</i>, the time that a job stores as its last run when it runs or is first declared. */
     long markOf(long timeMs);
 
     /** Returns when the run after a {@linkplain #markOf mark} is due. That may be in the past. */
@@ -18,7 +18,7 @@ public sealed interface Recurrence {
     /** Returns the usual time between two runs. */
     long intervalMs();
 
-    /** Each multiple of an interval. */
+    /** Runs at each multiple of an interval since the epoch. */
     record Every(long intervalMs) implements Recurrence {
         @Override
         public long markOf(long timeMs) {
@@ -31,7 +31,7 @@ public sealed interface Recurrence {
         }
     }
 
-    /** Once on each date. A time that the zone skips moves by the length of the gap, and a repeated one counts once. */
+    /** Runs once a day. A time that a clock change skips moves by the gap's length. A repeated one counts once. */
     record Daily(LocalTime time, ZoneId zone) implements Recurrence {
         @Override
         public long markOf(long timeMs) {

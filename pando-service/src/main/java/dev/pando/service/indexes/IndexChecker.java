@@ -36,7 +36,7 @@ final class IndexChecker<K, V> {
                                 .hasSameTexts(indexes.get(i).entries.shape()));
     }
 
-    /** Compares checksums first, which needs only sequential reads. Usually they agree. */
+    /** Checks all rows. It compares checksums, which needs only scans, and lists differences only on a mismatch. */
     void checkAll(Rows rows) {
         long[] checksums = checksumsOfRows(rows);
         for (int i = 0; i < checksums.length; i++) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The indexes of a store in one state. Thread-safe. */
+/** A snapshot of a store's indexes: those that this release declares, and others that are stored. Thread-safe. */
 public final class Indexes {
     public static final Indexes NONE = new Indexes(List.of(), Map.of());
 
@@ -74,9 +74,8 @@ public final class Indexes {
         return open;
     }
 
-    @SuppressWarnings("unchecked")
-    public // the indexes of a table have its type arguments
-    <K, V> List<OpenIndex<K, V>> of(Table<K, V> table) {
+    @SuppressWarnings("unchecked") // the indexes of a table have its type arguments
+    public <K, V> List<OpenIndex<K, V>> of(Table<K, V> table) {
         List<OpenIndex<K, V>> found = List.of();
         for (OpenIndex<?, ?> index : open) {
             if (index.index().table().equals(table)) {
@@ -87,9 +86,8 @@ public final class Indexes {
         return found;
     }
 
-    @SuppressWarnings("unchecked")
-    public // the open index is that of the same declaration
-    <K, V> OpenIndex<K, V> find(Index<K, V> index) {
+    @SuppressWarnings("unchecked") // the open index is that of the same declaration
+    public <K, V> OpenIndex<K, V> find(Index<K, V> index) {
         return (OpenIndex<K, V>) open.stream()
                 .filter(known -> known.index().declared().equals(index))
                 .findAny()

@@ -9,7 +9,7 @@ import dev.pando.service.rows.KeyShape;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A declared index in one state of its store. Thread-safe.
+ * A declared index, with how far it is built and how its stored entries differ from the right ones. Thread-safe.
  *
  * @param state what a leader of this release records
  * @param findings describe the applied rows. They also hold for a batch, which maintains the corrected entries

@@ -24,7 +24,7 @@ public final class DeliveryLease {
         NONE,
         /** A round waits for this batch's commit. */
         REQUESTED,
-        /** The last batch has requested it. */
+        /** The last batch has requested a renewal, and has committed. */
         GRANTED
     }
 
@@ -60,7 +60,7 @@ public final class DeliveryLease {
         return nowNanos - expiryNanos < 0;
     }
 
-    /** If commits take longer than the lease, each still allows one delivery. */
+    /** A lease that was just renewed allows a round even if it has expired, so slow commits cannot stop delivery. */
     boolean allowsRound(long nowNanos) {
         return renewal == Renewal.GRANTED || isValid(nowNanos);
     }

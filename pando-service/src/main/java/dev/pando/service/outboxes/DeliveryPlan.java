@@ -31,7 +31,7 @@ final class DeliveryPlan {
     /** The number at which the running pass ends. Messages that fail later wait for the next pass. */
     private long passEndNumber;
 
-    /** When the next pass begins, in replicated time. It has passed while one runs, and is never without failures. */
+    /** When the next pass begins, in replicated time. In the past while one runs; {@link #NEVER} without failures. */
     private long passAtMs;
 
     /** The highest number that had failed when the last round was chosen. */

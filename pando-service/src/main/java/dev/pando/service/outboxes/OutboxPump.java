@@ -18,9 +18,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves one outbox's messages on the leader. At the start of a batch, the state has only committed messages. The pump
- * then records the attempts that have ended, and hands the messages that its {@link DeliveryPlan} chooses to a
- * {@link DeliveryRound}. Runs on the state machine thread.
+ * Drives the delivery of one outbox's messages on the leader. At the start of each batch, when the state has only
+ * committed messages, the pump stores the results of the delivery attempts that have ended. It then starts a {@link
+ * DeliveryRound} with the messages that its {@link DeliveryPlan} chooses. Runs on the state machine thread.
  */
 public final class OutboxPump<W, V> {
     private static final int MAX_ROUND_MESSAGES = 2_048;
@@ -28,7 +28,7 @@ public final class OutboxPump<W, V> {
     /** What the record of one attempt adds to an effect, at most. */
     private static final int BYTES_PER_ATTEMPT = 500;
 
-    /** No thread can start a batch, so the leader polls a round. The interval doubles while the round makes no progress. */
+    /** A round's thread cannot start a batch, so the leader polls it. The interval doubles without progress. */
     private static final long MIN_POLL_MS = 5;
 
     private static final long MAX_POLL_MS = 200;

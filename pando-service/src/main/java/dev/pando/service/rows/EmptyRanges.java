@@ -9,14 +9,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges in which a transaction has removed all rows. Without them, a loop that removes a scan's first row would step
- * over all its earlier removals each time. They are only a cache, and never overlap. One thread uses them.
+ * Caches the key ranges in which a transaction has removed all rows, so that its scans skip them. Otherwise, a loop
+ * that removes a scan's first row would step over all its earlier removals each time. Ranges never overlap. Not
+ * thread-safe.
  */
 public final class EmptyRanges {
     /** A range with fewer removals is cheaper to step over than to seek past. */
     private static final int MIN_REMOVALS = 16;
 
-    /** A scan records the ranges before this many of its rows, so that a long one pays nothing for each row. */
+    /** A scan records empty ranges only among its first rows, so that a long scan has no overhead per row. */
     private static final int RECORDED_ROWS = 128;
 
     /** The exclusive end of each range, by its start. */
@@ -71,7 +72,7 @@ public final class EmptyRanges {
         return Arrays.compareUnsigned(key, other) < 0;
     }
 
-    /** Scans the parts between the known ranges. After a write, those no longer describe its rows, so it scans the rest. */
+    /** Scans only the parts between the empty ranges. After a write, it no longer trusts them and skips nothing. */
     private final class Skipping extends RowIterator {
         private final Overlay rows;
         private final boolean isDescending;

@@ -25,9 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the stored entries agree with the leader's release, one chunk in each run. It stores the leader's corrections,
- * and then verifies the rows. No lookup waits for either. As a deadline that is always due, the builder shares the
- * leader's time with the commands, and shows its failures in the status. Used on the state machine thread.
+ * Builds, repairs and removes indexes on the leader, one chunk in each run. It stores an {@link OpenIndex}'s
+ * corrections, and then verifies the rows. No lookup waits for either. The builder runs as an overdue deadline, so it
+ * shares time with commands, and the status shows its failures. Used on the state machine thread.
  */
 final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
     private static final int MAX_CHUNK_ROWS = 500;
@@ -39,7 +39,7 @@ final class IndexBuilder implements Deadlines<Transaction, ReadTransaction> {
     private final Supplier<Attempt> attempt;
     private final Supplier<Tree> batchChanges;
 
-    /** Counts the chunks that have failed, after each of which another index has its turn. */
+    /** Counts the failed chunks. It selects the index to build, so that a failing one cannot block the others. */
     private int failures;
 
     /**

@@ -9,10 +9,10 @@ import java.util.Deque;
  * functions, and so need no check. Used on the state machine thread.
  */
 final class OwnChanges {
-    /** Of the running batch, in order. */
+    /** The changes that the running batch's handlers have made, in order. */
     private Deque<byte[]> evaluated = new ArrayDeque<>();
 
-    /** Of the last batch. The first one was evaluated on the rows that are applied now. */
+    /** The last batch's remaining changes. The first of them was evaluated on the currently applied rows. */
     private Deque<byte[]> unapplied = new ArrayDeque<>();
 
     void onEvaluated(byte[] changes) {

@@ -26,8 +26,9 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this release fits one table's rows, by comparing its shapes with the recorded ones. It objects only to
- * a change that is unclear, or that a stored row proves to be wrong. Used on the state machine thread.
+ * Decides whether this release of the application can use one table's rows, which another release may have written. It
+ * compares the declared <i>shape</i>, the form of keys and values, with the {@link RecordedShape}. If a change is
+ * ambiguous, or a stored row proves it wrong, an <i>objection</i> says why. Used on the state machine thread.
  */
 final class TableFit<K, V> {
     /** Bounds the search for a row that fails to decode. Any later one still fails the calls that read it. */
@@ -159,7 +160,7 @@ final class TableFit<K, V> {
                 .iterator();
     }
 
-    /** Begins at the last witness, so that a rewrite in the order of the keys causes no search from the start. */
+    /** Scans from the {@link #witness} and wraps around, because a rewrite in key order has fixed the earlier rows. */
     private Iterator<Row> scanAll(Rows rows) {
         byte[] start = declared.keys().start();
         byte[] middle = witness == null ? start : witness;
@@ -240,7 +241,7 @@ final class TableFit<K, V> {
         isSearched = true;
     }
 
-    /** Ignores a failure that this release's changes have not caused. */
+    /** Returns why a row does not fit; null if it fits, or if this release's changes are not the cause. */
     private @Nullable String misfitOf(Row row, ShapeChanges found) {
         String subject = "The row " + StoredKey.decode(row.key()).value();
         if (keys.shape().isNarrowerThan(Objects.requireNonNull(recorded).key())

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableShapes {
     private final List<TableFit<?, ?>> fits;
 
-    /** The rows that the running batch has written, while any table is not settled. */
+    /** The rows that the running batch has written. Collected only while {@link #unsettled} has a table. */
     private final List<Row> written = new ArrayList<>();
 
     private List<TableFit<?, ?>> unsettled = List.of();

@@ -3,15 +3,15 @@ package dev.pando.service.timers;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shares the leader's time between a service's overdue deadlines and its commands. Deadlines have a <em>balance</em>,
- * which their runs use up, and which grows by the time in between. While both have work, each therefore gets about half
- * of the time, whichever is slower. Runs on the state machine thread.
+ * Shares the leader's time between a service's overdue deadlines and its commands. Deadlines run in a series, a
+ * <i>turn</i>, until their <i>balance</i> of time is used up. The balance grows by the time between turns, so while
+ * both have work, each gets about half of the time. Runs on the state machine thread.
  */
 public final class DeadlineShare {
     /** How long deadlines may run in a row, unless a command has just taken longer. */
     public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** What background work pays for its time. Its writes must also be appended and applied, which its runs leave out. */
+    /** The factor by which background work is charged. Its runs omit the time to append and apply its writes. */
     private static final int BACKGROUND_PRICE = 32;
 
     private final boolean isBackground;

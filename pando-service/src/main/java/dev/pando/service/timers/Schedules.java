@@ -25,9 +25,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A service's scheduled commands and repeating jobs, as deadlines. Used on the state machine thread. */
+/** Runs a service's scheduled commands and repeating jobs when they are due. Used on the state machine thread. */
 public final class Schedules<W, V> implements Deadlines<W, V> {
-    /** Tells a job's position from that of a scheduled command, whose id has no control character. */
+    /** The prefix of a job's id in a position. No scheduled command's id has a control character. */
     private static final String JOB = "\2";
 
     /** A job's last run may lie up to this far ahead only because the members' clocks differ. */

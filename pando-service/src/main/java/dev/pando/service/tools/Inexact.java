@@ -4,9 +4,9 @@ import dev.pando.OutcomeUnknownException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns a caller that a replayed command's result or error would arrive as another value. The command has already
- * changed the state, so only its call can fail. The warning is the outcome's {@link Reply#UNCOMPARED} text, which keeps
- * the checksum equal in all releases. Stateless.
+ * Warns a caller that the JSON of a replayed command's result or error would decode to a different value. The command
+ * has already changed the state, so only its call can fail. The warning travels in the outcome's {@link
+ * Reply#UNCOMPARED} text, so that the outcome's checksum is equal in all releases. Stateless.
  */
 public final class Inexact {
     private static final String PREFIX = "@inexact ";
@@ -23,7 +23,7 @@ public final class Inexact {
         }
     }
 
-    /** Returns an error's message in a form that is no warning. */
+    /** Returns an error's message, with a space in front if {@link #check} would mistake it for a warning. */
     public static @Nullable String escape(@Nullable String message) {
         return message != null && message.startsWith(PREFIX) ? " " + message : message;
     }
